@@ -163,8 +163,8 @@ const (
 	//   - See: Pod scheduling (docs/use/scheduling.md)
 	AnnotationReserveLargestStep = "millrace.dev/reserve-largest-step"
 	// AnnotationMaskSecrets makes the steps' logs show `***` in place of the secrets that the steps were given.
-	//   - Value: `"true"` or `"false"`
-	//   - Default: `mask-secrets` in the ConfigMap `feature-flags`. If that is unset, the default is `"false"`.
+	//   - Value: `"false"` turns masking off. `"true"` also masks a task without a secret, and logs which values are left out.
+	//   - Default: `mask-secrets` in the ConfigMap `feature-flags`. If that is unset, Millrace masks each task that has a secret.
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Mask secrets (docs/use/mask-secrets.md)
 	AnnotationMaskSecrets = "millrace.dev/mask-secrets" //nolint:gosec // a key, not a credential
@@ -173,7 +173,7 @@ const (
 // Users write these annotations on a run or its definition, and children inherit them. Read by taskrun when a run fails.
 const (
 	// AnnotationKeepFailedLog keeps the end of the failed step's log in the TaskRun's status, where it outlives the pod.
-	// It needs `millrace.dev/mask-secrets`.
+	// It has no effect if masking is turned off.
 	//   - Value: `"true"` or `"false"`
 	//   - Default: `"false"`
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
@@ -190,11 +190,15 @@ const (
 
 // The reconcilers write these reports for users and their tools.
 const (
-	AnnotationFailures    = "millrace.dev/failures"         // on the child run of a finally task: which tasks have failed, and why
+	AnnotationFailures    = "millrace.dev/failures"         // on the running child of a finally task: which tasks have failed, and why
 	StatusFailedLog       = "millrace.dev/failed-log"       // on a TaskRun; see AnnotationKeepFailedLog
 	StatusFailedContainer = "millrace.dev/failed-container" // the container that wrote StatusFailedLog
 	StatusStepUsage       = "millrace.dev/step-usage"       // on a TaskRun whose attempt has ended; see package internal/stepusage
 )
+
+// AnnotationSecretMarks identifies the secrets that results have put in a child run's spec. In a run's status.annotations, it identifies
+// those in the status. Package features/masking writes it, and "millrace describe" also reads it; see package internal/base/secretmarks.
+const AnnotationSecretMarks = "millrace.dev/secret-marks" //nolint:gosec // a key, not a credential
 
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (

@@ -44,7 +44,7 @@ func TestEntrypointImportsNoThirdPartyOrNetworkPackages(t *testing.T) {
 		line = strings.TrimSpace(line)
 		switch {
 		case line == "foreign millrace/entrypoint", line == "foreign millrace/internal/files/edits",
-			line == "foreign millrace/internal/base/buildtools": // what they import is listed too
+			line == "foreign millrace/internal/base/buildtools", line == "foreign millrace/internal/base/logcipher": // what they import is listed too
 		case strings.HasPrefix(line, "foreign "), line == "net", line == "os/exec", line == "crypto/tls":
 			t.Errorf("imports %s", line)
 		}

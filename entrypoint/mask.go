@@ -1,8 +1,10 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,35 +18,54 @@ func isSecretCopy(name string) bool {
 	return ok && rest != numbered && strings.HasPrefix(rest, "_")
 }
 
-var errFilterStopped = errors.New("the process that masks secrets has stopped, so the log may be incomplete")
-
 // A logFilter is the process that masks secrets in the log; see the program entrypoint/mask. While it runs, this process's
 // stdout and stderr lead to it. It therefore also gets the entrypoint's own messages and the copies of -stdout_path.
+//
+// If the filter cannot start or is killed, the output is discarded. The command neither fails nor reveals a secret.
 type logFilter struct {
-	log      [2]int // the container's stdout and stderr
-	results  *os.File
-	progress *os.File
+	log     [2]int // the container's stdout and stderr
+	results *os.File
+	marks   chan string // receives the filter's last line, or "" if it has stopped early
 }
 
-// startLogFilter returns nil if the step has no -mask flag.
-func (s stepRunner) startLogFilter(signals <-chan os.Signal) (*logFilter, error) {
-	if s.maskArgs == nil {
-		return nil, nil //nolint:nilnil // stopLogFilter accepts nil
-	}
-	// Each filter takes the earlier steps' secrets from the one before it.
-	if err := s.awaitPreviousStart(signals); err != nil {
-		return nil, err
-	}
+// startLogFilter starts the filter with these arguments.
+func startLogFilter(args []string) (*logFilter, error) {
 	var stdout, stderr, results, progress [2]int // the read and the write end of each pipe
 	for _, pipe := range []*[2]int{&stdout, &stderr, &results, &progress} {
 		if err := syscall.Pipe2(pipe[:], syscall.O_CLOEXEC); err != nil {
 			return nil, err
 		}
+		_ = syscall.Fchmod(pipe[1], 0o622) // a command that changes its user may open /dev/stdout
 	}
-	program := filepath.Join(filepath.Dir(os.Args[0]), "mask")
+	outputs := [2]int{stdout[1], stderr[1]}
+	if terminal, ok := openTerminalLike(1); ok {
+		stdout, outputs = terminal, [2]int{terminal[1], terminal[1]}
+	}
+	startErr := spawnLogFilter(args, results[0], 1, 2, stdout[0], stderr[0], progress[1])
+	_, _ = syscall.Close(results[0]), syscall.Close(progress[1]) // only the filter uses these ends
+	f := &logFilter{results: os.NewFile(uintptr(results[1]), ""), marks: make(chan string, 1)}
+	reports := os.NewFile(uintptr(progress[0]), "")
+	_, _ = reports.Read(make([]byte, 1)) // the filter is ready, or has stopped
+	for i, output := range outputs {
+		var err error
+		if f.log[i], err = syscall.Dup(i + 1); err == nil {
+			syscall.CloseOnExec(f.log[i])
+			err = syscall.Dup3(output, i+1, 0)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	go f.watch(reports, startErr, stdout[0], stderr[0])
+	return f, nil
+}
+
+func maskProgram() string { return filepath.Join(filepath.Dir(os.Args[0]), "mask") }
+
+func spawnLogFilter(args []string, fds ...int) error {
 	// The filter's memory counts toward the step's limit, and must not grow with the node's number of cores.
 	attr := &syscall.ProcAttr{Env: []string{"GOMAXPROCS=1", "GOGC=25"}, Sys: &syscall.SysProcAttr{Setpgid: true}}
-	for _, fd := range []int{results[0], 1, 2, stdout[0], stderr[0], progress[1]} {
+	for _, fd := range fds {
 		attr.Files = append(attr.Files, uintptr(fd))
 	}
 	for _, variable := range os.Environ() {
@@ -53,40 +74,56 @@ func (s stepRunner) startLogFilter(signals <-chan os.Signal) (*logFilter, error)
 			_ = os.Unsetenv(name) // never fails on Linux
 		}
 	}
-	for i, arg := range s.maskArgs { // in a command line, `pkill -f` would match the paths
+	for i, arg := range args { // in a command line, `pkill -f` would match the paths
 		attr.Env = append(attr.Env, fmt.Sprintf("MILLRACE_MASK_ARG_%d=%s", i, arg))
 	}
-	_, err := syscall.ForkExec(program, []string{program}, attr) //nolint:gosec // our own binary
-	for _, fd := range []int{results[0], stdout[0], stderr[0], progress[1]} {
-		_ = syscall.Close(fd) // only the filter uses these ends
-	}
-	if err != nil {
-		return nil, fmt.Errorf("masking secrets: starting %s: %w", program, err)
-	}
-	f := &logFilter{results: os.NewFile(uintptr(results[1]), ""), progress: os.NewFile(uintptr(progress[0]), "")}
-	if !f.reportsProgress() {
-		return nil, errors.New("its secrets cannot be masked")
-	}
-	for i, pipe := range []int{stdout[1], stderr[1]} {
-		if f.log[i], err = syscall.Dup(i + 1); err == nil {
-			syscall.CloseOnExec(f.log[i])
-			err = syscall.Dup3(pipe, i+1, 0)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return f, os.Setenv("MILLRACE_MASK", program)
+	_, err := syscall.ForkExec(maskProgram(), []string{maskProgram()}, attr) //nolint:gosec // our own binary
+	return err
 }
 
-func (f *logFilter) reportsProgress() bool {
-	n, _ := f.progress.Read(make([]byte, 1))
-	return n == 1
+// watch waits until the filter exits. If that is too early, it discards the output, so that the command does not block.
+func (f *logFilter) watch(reports *os.File, startErr error, outputs ...int) {
+	line, _ := io.ReadAll(reports) // an error leaves the line incomplete
+	if bytes.HasSuffix(line, []byte("\n")) {
+		f.marks <- string(line)
+		return
+	}
+	cause := "has stopped"
+	if startErr != nil {
+		cause = "cannot start: " + startErr.Error()
+	}
+	_, _ = syscall.Write(f.log[1], []byte("entrypoint: the rest of the log is left out, because the process that masks secrets "+cause+"\n"))
+	for _, fd := range outputs {
+		go func() { _, _ = io.Copy(io.Discard, os.NewFile(uintptr(fd), "")) }()
+	}
+	f.marks <- ""
 }
 
-// stopLogFilter waits until the filter has copied all output and checked the results. It fails the step if output may be lost.
+// stop waits until the filter has copied all output and checked the results. It returns the marks of their secrets, if it could check them.
 // Later messages go straight to the log, because the controller must get an oversized termination message unchanged.
-func (s stepRunner) stopLogFilter(f *logFilter, exit stepExit) stepExit {
+func (f *logFilter) stop(results []messageEntry) (marks string, checked bool) {
+	_, _ = f.results.Write(encodeJSON(results)) // the writes fail only if the filter has stopped
+	_ = f.results.Close()
+	line := <-f.marks
+	_, _ = syscall.Dup3(f.log[0], 1, 0), syscall.Dup3(f.log[1], 2, 0) // both descriptors are open
+	return strings.TrimSpace(line), line != ""
+}
+
+// startMasking returns nil if the step has no -mask flag.
+func (s stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) {
+	if s.maskArgs == nil {
+		return nil, nil //nolint:nilnil // stopMasking accepts nil
+	}
+	// Each filter takes the earlier steps' secrets from the one before it.
+	if err := s.awaitPreviousStart(signals); err != nil {
+		return nil, err
+	}
+	f, err := startLogFilter(s.maskArgs)
+	return f, errors.Join(err, os.Setenv("MILLRACE_MASK", maskProgram()))
+}
+
+// stopMasking adds to exit what the filter has found in the step's results.
+func (s stepRunner) stopMasking(f *logFilter, exit stepExit) stepExit {
 	if f == nil {
 		return exit
 	}
@@ -101,13 +138,7 @@ func (s stepRunner) stopLogFilter(f *logFilter, exit stepExit) stepExit {
 		written, _ := s.filterDeclaredResults(message)
 		results = append(results, written...)
 	}
-	_, err := f.results.Write(encodeJSON(results))
-	finished := errors.Join(err, f.results.Close()) == nil && f.reportsProgress()
-	if err := errors.Join(syscall.Dup3(f.log[0], 1, 0), syscall.Dup3(f.log[1], 2, 0)); err != nil || !finished {
-		logf("%v", errors.Join(errFilterStopped, err))
-		if exit.exitCode == 0 {
-			exit.exitCode = exitFailed
-		}
-	}
+	marks, checked := f.stop(results)
+	exit.secretMarks, exit.hasSecrets = marks, marks != "" || !checked && len(results) > 0
 	return exit
 }

@@ -4,10 +4,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+
+	"millrace/internal/base/logcipher"
+	"millrace/internal/base/secretmarks"
 )
 
 // maskedPod is a fake pod whose steps mask their secrets.
@@ -34,7 +39,7 @@ func newMaskedPod(tb testing.TB, steps int) maskedPod {
 // masked adds a step whose secrets are the given NAME=value variables and the volume "secret".
 func (p maskedPod) masked(script string, variables []string, flags ...string) *container {
 	p.t.Helper()
-	flags = append(flags, "-run_dir", p.path("run"), "-steps", strings.Join(p.names, ","), "-mask", "filter",
+	flags = append(flags, "-run_dir", p.path("run"), "-steps", strings.Join(p.names, ","), "-mask", "filter", "-mask", "-explain",
 		"-mask", "-public="+p.path("secret")+"="+p.path("public"))
 	if len(p.steps) == len(p.names)-1 {
 		flags = append(flags, "-mask", "-last")
@@ -88,9 +93,9 @@ func TestMaskingHidesVariablesAndFilesButNotPublicFiles(t *testing.T) {
 	p := newMaskedPod(t, 1)
 	p.project("secret", "password", "from-a-file\n", "port", "5432", "motd", "from a ConfigMap\n")
 	p.project("public", "motd", "from a ConfigMap\n")
-	p.masked(`cat $POD/secret/password $POD/secret/motd; env | grep ^MILLRACE_; set -x; : $TOKEN; exit 7`, append(token, "USER=git")).
+	p.masked(`cat $POD/secret/password $POD/secret/motd; env | grep ^MILLRACE_; set -x; : $TOKEN; exit 7`, append(token, "USER=git", "CODE=abc")).
 		wantExit(7).wantLog("***\nfrom a ConfigMap\nMILLRACE_MASK="+p.path("bin", "mask")+"\n",
-		"entrypoint: not masked, because the value is too short or too common: $USER, "+p.path("secret", "port")+"\n+ : ***\n+ exit 7\n")
+		"entrypoint: not masked, because the value is too short or too common: $CODE, "+p.path("secret", "port")+"\n+ : ***\n+ exit 7\n")
 }
 
 func TestLaterStepsMaskEarlierSecretsWithoutGettingThem(t *testing.T) {
@@ -145,8 +150,8 @@ func TestPromptAppearsAndSplitSecretDoesNot(t *testing.T) {
 func TestMaskingLeavesResultsAndOutputFilesAlone(t *testing.T) {
 	p := newMaskedPod(t, 1)
 	p.masked(`printf $TOKEN | tee $POD/results/leak; printf ok >$POD/results/fine`, token, "-results", "fine,leak", "-stdout_path", p.path("copy")).
-		wantExit(0).wantMessage("1/leak", "hunter2-token", "1/fine", "ok").
-		wantLog("***", "entrypoint: warning: result leak contains a secret; results are not masked, so anyone who can read the run can read it\n")
+		wantExit(0).wantMessage("1/leak", "hunter2-token", "1/fine", "ok", "3/Secrets", secretmarks.Of("hunter2-token").String()).
+		wantLog("***", "entrypoint: result leak contains a secret; later tasks mask it, but anyone who can read the run can read it\n")
 	equal(t, "the copy", p.read("copy"), "hunter2-token")
 }
 
@@ -185,29 +190,56 @@ func TestEntrypointsOwnMessagesAreMasked(t *testing.T) {
 	equal(t, "leaks", strings.Count(c.stderr.String(), "hunter2"), 0)
 }
 
-func TestStepDoesNotRunIfMaskingCannotWork(t *testing.T) {
+func TestStepPassesWithoutALeakIfMaskingCannotWork(t *testing.T) {
+	const leftOut = "the rest of the log is left out, because the process that masks secrets "
 	for name, c := range map[string]struct {
-		breakPod func(p maskedPod) error
-		want     string
+		breakPod     func(p maskedPod) error
+		script, want string
 	}{
-		"no program":         {func(p maskedPod) error { return os.Remove(p.path("bin", "mask")) }, "not starting the step: masking secrets: starting "},
-		"no state directory": {func(p maskedPod) error { return os.Remove(p.path("mask")) }, "its secrets cannot be masked"},
-		"unreadable secret":  {func(p maskedPod) error { return os.Chmod(p.path("secret", "key"), 0) }, "with defaultMode or fsGroup"},
+		"no program":         {func(p maskedPod) error { return os.Remove(p.path("bin", "mask")) }, "", leftOut + "cannot start"},
+		"no state directory": {func(p maskedPod) error { return os.Remove(p.path("mask")) }, "", leftOut + "has stopped"},
+		"killed":             {func(maskedPod) error { return nil }, "kill -9 " + filterPID + ";", leftOut + "has stopped"},
+		"unreadable secret":  {func(p maskedPod) error { return os.Chmod(p.path("secret", "key"), 0) }, "", "defaultMode or the pod's fsGroup"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newMaskedPod(t, 1)
 			p.project("secret", "key", "private-key")
 			must(t, c.breakPod(p))
-			asNobody(p.masked("touch ran", token, "-on_error", "continue")).wantExit(1).wantStderr(c.want)
-			equal(t, "the command's file", p.read("workspace", "ran"), "<none>")
-			equal(t, "the post file", p.read("run", "0", "out.err"), "")
+			step := asNobody(p.masked(c.script+"yes $TOKEN | head -n 30000; printf $TOKEN >$POD/results/r", token,
+				"-results", "r", "-termination_path", p.path("workspace", "message")))
+			step.wantExit(0).wantStderr(c.want)
+			equal(t, "leaks", strings.Count(step.stdout.String(), "hunter2"), 0)
+			equal(t, "the message signals a secret", signalsSecret.MatchString(p.read("workspace", "message")), true)
 		})
 	}
 }
 
-func TestStepFailsIfItsFilterIsKilled(t *testing.T) {
-	newMaskedPod(t, 1).masked(`kill -9 `+filterPID, token).
-		wantExit(1).wantStderr("the process that masks secrets has stopped")
+var signalsSecret = regexp.MustCompile(`"StartedAt","value":"[^"]+,\d+Z"`)
+
+func TestMaskingAddsNoRemarksUnlessAsked(t *testing.T) {
+	c := newMaskedPod(t, 1).masked(`printf $TOKEN >$POD/results/r`, append(token, "CODE=abc"), "-results", "r")
+	i := slices.Index(c.Args, "-explain")
+	c.Args = slices.Delete(c.Args, i-1, i+1)
+	c.wantExit(0).wantLog("", "")
+}
+
+func TestSecretInAResultNeverMakesTheMessageTooLarge(t *testing.T) {
+	for limit := 125; limit < 135; limit++ {
+		exitOf := func(value string) int {
+			return newMaskedPod(t, 1).masked(`printf `+value+` >$POD/results/r`, token, "-results", "r", "-max_message", strconv.Itoa(limit)).start().exit()
+		}
+		equal(t, fmt.Sprint("the exit code with the limit ", limit), exitOf("hunter2-token-and-so-on-up-to-it"), exitOf("nothing-to-hide-and-so-on-up-to-"))
+	}
+}
+
+func TestOversizedMessageWithASecretIsEncryptedInTheLog(t *testing.T) {
+	p := newMaskedPod(t, 1)
+	c := p.masked(`(echo $TOKEN; head -c 900 /dev/urandom | base64) >$POD/results/big`, token,
+		"-results", "big", "-max_message", "200", "-overflow_up_to", "4096", "-termination_path", p.path("message"))
+	_, logged, _ := strings.Cut(c.wantExit(0).stderr.String(), "termination message: ")
+	message, err := logcipher.Decrypt(strings.TrimSpace(logged), strings.TrimPrefix(p.read("message"), messageInLog+" "))
+	must(t, err)
+	equal(t, "only the decrypted message is readable", strings.HasPrefix(message, compressedPrefix) && !strings.Contains(logged, compressedPrefix), true)
 }
 
 func TestRegisteringReportsMistakes(t *testing.T) {
@@ -254,12 +286,12 @@ func TestMaskingAddsOnlyItsVariableToTheCommandsProcess(t *testing.T) {
 }
 
 func TestResultWithALineOfASecretFileGivesAWarning(t *testing.T) {
-	const login, warning = "https://git:hunter2-token@git.example.com", "entrypoint: warning: result url contains a secret; " +
-		"results are not masked, so anyone who can read the run can read it\n"
+	const login, warning = "https://git:hunter2-token@git.example.com", "entrypoint: result url contains a secret; " +
+		"later tasks mask it, but anyone who can read the run can read it\n"
 	p := newMaskedPod(t, 1)
 	p.project("secret", "credentials", login+"\n")
 	p.masked(`head -1 $POD/secret/credentials | xargs printf %s >$POD/results/url`, nil, "-results", "url").
-		wantExit(0).wantMessage("1/url", login).wantLog("", warning)
+		wantExit(0).wantMessage("1/url", login, "3/Secrets", secretmarks.Of(login).String()).wantLog("", warning)
 
 	p = newMaskedPod(t, 1)
 	p.masked(`printf '[{"key":"url","value":"%s","type":1}]' $TOKEN >$POD/message`, token, "-results", "url", "-termination_path", p.path("message")).

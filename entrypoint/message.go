@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"millrace/internal/base/logcipher"
 	"millrace/internal/files/edits"
 )
 
@@ -25,6 +26,7 @@ const maxUncompressedSize = 1 << 20
 
 // messageInLog is the termination message of a step that printed its real message to the log. It is deliberately invalid JSON.
 // A controller that does not read the log then fails the run, instead of silently losing the results.
+// If the real message holds a secret, it is encrypted, and its key follows these words.
 const messageInLog = "see the log"
 
 // entryType classifies an entry of the termination message. The values match Tekton's.
@@ -64,12 +66,13 @@ func (e *messageTooLargeError) Error() string {
 func (s stepRunner) writeMessage(exit stepExit) error {
 	status := exit.statusEntries(s.continueOnError)
 	if !exit.commandRan {
-		return s.writeEntries(s.withOptionalEntry(status, "Writes", exit.writes))
+		return s.writeEntries(s.withOptionalEntry(status, "Writes", exit.writes), false)
 	}
 	all, err := s.withResultEntries(status)
 	if err != nil {
-		return errors.Join(err, s.writeEntries(s.withErrorEntry(status, err)))
+		return errors.Join(err, s.writeEntries(s.withErrorEntry(status, err), false))
 	}
+	all = s.withOptionalEntry(all, "Secrets", exit.secretMarks)
 	// The report is left out if it would take the room of a result.
 	if more := append(slices.Clip(all), messageEntry{"Edits", exit.edits, internalEntry}); len(s.edits) > 0 && len(s.encodeMessage(more)) <= s.maxMessageBytes {
 		all = more
@@ -78,7 +81,7 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 		logf("warning: %s was %s %s this step, so your version may not have been tested", r.Path, r.State, r.When)
 	}
 	all = s.withOptionalEntry(s.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
-	return errors.Join(s.writeEntries(all), s.saveReportedResults(all))
+	return errors.Join(s.writeEntries(all, exit.hasSecrets), s.saveReportedResults(all))
 }
 
 // withOptionalEntry appends an internal entry only if the message is sure to stay whole. The kubelet divides 12 KiB among all containers of a
@@ -132,14 +135,18 @@ func (s stepRunner) encodeMessage(entries []messageEntry) []byte {
 	return plain
 }
 
-func (s stepRunner) writeEntries(entries []messageEntry) error {
+func (s stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error {
 	if s.terminationPath == "" {
 		return nil
 	}
 	message := string(s.encodeMessage(entries))
 	if len(message) > s.maxMessageBytes && s.maxOverflowBytes > 0 {
-		logf("termination message: %s", message)
-		message = messageInLog
+		logged, key := message, ""
+		if hasSecrets {
+			logged, key = logcipher.Encrypt(message)
+		}
+		logf("termination message: %s", logged)
+		message = strings.TrimSpace(messageInLog + " " + key)
 	}
 	if err := overwriteFile(s.terminationPath, message); err != nil {
 		return fmt.Errorf("writing the termination message: %w", err)
@@ -194,7 +201,10 @@ func (s stepRunner) isDeclaredResult(e messageEntry) bool {
 // statusEntries returns the termination message entries that describe how the step finished.
 func (exit stepExit) statusEntries(continueOnError bool) []messageEntry {
 	// Tekton parses RFC 3339 with milliseconds.
-	const layout = "2006-01-02T15:04:05.000Z07:00"
+	layout := "2006-01-02T15:04:05.000Z07:00"
+	if exit.hasSecrets { // the comma reports this in a message that has no room for another entry
+		layout = "2006-01-02T15:04:05,000Z07:00"
+	}
 	status := []messageEntry{{Key: "StartedAt", Value: exit.startedAt.UTC().Format(layout), Type: internalEntry}}
 	if exit.reason != "" {
 		status = append(status, messageEntry{Key: "Reason", Value: exit.reason, Type: internalEntry})

@@ -31,6 +31,9 @@ type stepExit struct {
 	writes    string // the result of checkWrites
 	usage     string // the result of measureUsage
 	signalled bool   // the container received a signal while the command ran
+
+	hasSecrets  bool   // the results contain a secret, or could not be checked
+	secretMarks string // identify those secrets, if they are known
 }
 
 // commandExited reports whether the command ran and did not time out. Only then can onError apply.
@@ -44,7 +47,7 @@ func exitWithoutCommand(code int, reason string) stepExit {
 // code.
 func (s stepRunner) run(signals <-chan os.Signal) int {
 	s.workingDir, _ = syscall.Getwd() // read it before waiting, because an earlier step may delete the directory; empty on error
-	filter, err := s.startLogFilter(signals)
+	filter, err := s.startMasking(signals)
 	if err != nil {
 		logf("not starting the step: %v", err) // the command may contain a secret
 		if err = errors.Join(err, s.markContainerStarted()); !errors.As(err, new(waitInterruptedError)) {
@@ -54,12 +57,12 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 	}
 	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
-		return s.recordExit(s.stopLogFilter(filter, exitForWaitError(err)))
+		return s.recordExit(s.stopMasking(filter, exitForWaitError(err)))
 	}
 	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
 	earliestExit := time.Now().Add(s.minLifetime)
 	checkEdits := edits.Check(s.edits)
-	exit := s.stopLogFilter(filter, s.runWithBreakpoints(signals))
+	exit := s.stopMasking(filter, s.runWithBreakpoints(signals))
 	exit.edits = checkEdits()
 	status := s.recordExit(exit)
 	switch {

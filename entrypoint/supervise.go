@@ -15,9 +15,10 @@ const exitStartError = 128
 
 // A sidecarSupervisor runs a sidecar's command and stops it after the last step. It then exits with
 // 0, so that the pod can succeed, and reports the command's exit code in the termination message.
-// If the command exits earlier, the container exits with the command's code.
+// If the command exits earlier, the container exits with the command's code. It can also mask the command's log.
 type sidecarSupervisor struct {
-	lastPostFile    string
+	lastPostFile    string // empty if the kubelet stops the sidecar
+	maskArgs        []string
 	terminationPath string
 	stopSignal      int
 	gracePeriod     time.Duration
@@ -31,11 +32,12 @@ func parseSupervisorFlags(args []string) (sidecarSupervisor, error) {
 	f.StringVar(&s.lastPostFile, "stop_file", "", "stop the command when this `file` exists, with or without .err")
 	f.StringVar(&s.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
 	f.IntVar(&s.stopSignal, "stop_signal", int(syscall.SIGTERM), "`number` of the signal that stops the command")
+	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
 	f.DurationVar(&s.gracePeriod, "grace", 30*time.Second, "how long to wait before killing the command")
 	if err := f.Parse(args); err != nil {
 		return s, err
 	}
-	if s.command = f.Args(); len(s.command) == 0 || s.lastPostFile == "" {
+	if s.command = f.Args(); len(s.command) == 0 || s.lastPostFile == "" && s.maskArgs == nil {
 		return s, errors.New("usage: entrypoint sidecar -stop_file FILE [flags] -- COMMAND [arguments]")
 	}
 	return s, nil
@@ -47,6 +49,14 @@ func runSupervisor(args []string) int {
 	if err != nil {
 		logf("%v", err)
 		return exitUsage
+	}
+	if s.maskArgs != nil {
+		filter, err := startLogFilter(s.maskArgs)
+		if err != nil {
+			logf("not starting the sidecar: %v", err)
+			return exitStartError
+		}
+		defer filter.stop(nil)
 	}
 	pid, err := s.start()
 	if err != nil {
@@ -82,10 +92,10 @@ func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, st
 	exited := make(chan syscall.WaitStatus, 1)
 	go func() { exited <- waitAndReapOrphans(pid) }()
 	finished := make(chan error, 1)
-	go func() {
+	if s.lastPostFile != "" {
 		steps := resultCollector{waitFiles: []string{s.lastPostFile}}
-		finished <- waitForFiles(steps.waitFiles, steps.stepsFinished, nil)
-	}()
+		go func() { finished <- waitForFiles(steps.waitFiles, steps.stepsFinished, nil) }()
+	}
 	var killTimer <-chan time.Time
 	for {
 		// Ignore Kill errors. Kill fails only if the command has exited, which the loop then

@@ -103,7 +103,7 @@ func writtenByController(name string) bool {
 		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
 		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage, crds.AnnotationContinuedBy,
 		crds.AnnotationDebug, crds.AnnotationEdits, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs, crds.AnnotationDefaultRepository,
-		crds.AnnotationSkipFinally, crds.AnnotationFailures, crds.AnnotationCopied,
+		crds.AnnotationSkipFinally, crds.AnnotationFailures, crds.AnnotationCopied, crds.AnnotationSecretMarks,
 	}, name)
 }
 

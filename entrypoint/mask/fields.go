@@ -27,7 +27,7 @@ const maxDepth = 5
 
 func newCredentialFinder() credentialFinder {
 	return credentialFinder{
-		userName:   regexp.MustCompile(`^([A-Z]?[a-z]{0,15}\d{0,2}([-_.@+$]|$))+$`), // words, such as ci-bot2
+		userName:   regexp.MustCompile(`^` + words + `$`),
 		secretName: regexp.MustCompile(`(?i)passw|passphrase|secret|token|(pass|pwd|key|auth|authorization|^sig)([-_]?(data|b64|base64))?$`),
 		publicName: regexp.MustCompile(`(?i)(name|uri|url|type|file|path|id|ref)$`),
 		assignment: regexp.MustCompile(`([\w.-]+)["']?[ \t]*(=|:[ \t]|>)[ \t]*`), // .env, INI and connection strings; YAML; XML

@@ -31,12 +31,13 @@ type output struct {
 }
 
 // filterOutput copies the command's output to the log until the entrypoint sends the results.
-func filterOutput(known *secrets) error {
+// It returns the secrets in those results.
+func filterOutput(known *secrets) (inResults []string, _ error) {
 	// If both pipes have data, stderr goes first, because `set -x` prints a command there before it runs.
 	outputs := []*output{{fd: commandStderrFD, log: os.Stderr}, {fd: commandStdoutFD, log: os.Stdout}}
 	for _, o := range outputs {
 		if err := unix.SetNonblock(o.fd, true); err != nil {
-			return err
+			return nil, err
 		}
 		_, _ = unix.FcntlInt(uintptr(o.fd), unix.F_SETPIPE_SZ, pipeSize) // a failure only costs speed
 	}
@@ -52,7 +53,7 @@ func filterOutput(known *secrets) error {
 		case errors.Is(err, unix.EINTR):
 			continue
 		case err != nil:
-			return os.NewSyscallError("poll", err)
+			return nil, os.NewSyscallError("poll", err)
 		case ready[2].Revents != 0:
 			return finish(outputs, buffer, known)
 		case n == 0:
@@ -66,7 +67,7 @@ func filterOutput(known *secrets) error {
 			}
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
 }
@@ -103,37 +104,29 @@ func (o *output) print(text []byte) {
 	}
 }
 
-// finish copies the output that is left in the pipes, and warns about results that contain a secret.
-func finish(outputs []*output, buffer []byte, known *secrets) error {
-	var results []struct {
-		Key   string `json:"key"`
-		Value string `json:"value"`
-	}
+// finish copies the output that is left in the pipes, and returns the secrets in the results.
+func finish(outputs []*output, buffer []byte, known *secrets) ([]string, error) {
+	var results []result
 	if err := json.NewDecoder(os.Stdin).Decode(&results); err != nil {
-		return fmt.Errorf("reading the step's results: %w", err)
+		return nil, fmt.Errorf("reading the step's results: %w", err)
 	}
 	if err := known.refresh(); err != nil {
-		return err
+		return nil, err
 	}
 	for _, o := range outputs {
 		for left := maxPipeSize; left > 0; { // a background process could refill the pipe forever
 			n, err := o.copy(buffer, known)
 			if err != nil {
-				return err
+				return nil, err
 			}
 			if n == 0 {
 				break
 			}
 			left -= n
 		}
-		if len(o.held) > 0 {
+		if len(o.held)+len(o.decorations.partial) > 0 {
 			o.print(o.mask(known.matcher(), nil, true))
 		}
 	}
-	for _, result := range results {
-		if known.matcher().occursIn([]byte(result.Value)) {
-			logf("warning: result %s contains a secret; results are not masked, so anyone who can read the run can read it", result.Key)
-		}
-	}
-	return nil
+	return secretsIn(results, known), nil
 }

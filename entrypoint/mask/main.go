@@ -4,11 +4,11 @@
 //	command ──stdout, stderr──▶ mask filter ──▶ the container's log
 //
 // The entrypoint starts the first form. A step runs the second, to register a value. The container that saves build caches
-// runs the third, to look for the secrets of all steps in a directory; see serveScans.
+// runs the third, to look for the secrets of all steps in files; see serveScans.
 //
-//	mask filter [-last] [-public PATH=COPY]... [PATH]...
+//	mask filter [-last | -alone] [-explain] [-value VALUE]... [-public PATH=COPY]... [PATH]...
 //	mask < VALUE
-//	mask scan -state DIRECTORY [-public PATH=COPY]... [PATH]...
+//	mask scan -state DIRECTORY [-only_named] [-value VALUE]... [-public PATH=COPY]... [PATH]...
 //
 // The first and the third form get their arguments in the variables MILLRACE_MASK_ARG_0, MILLRACE_MASK_ARG_1 and so on,
 // so that a step's `pkill -f` cannot match them.
@@ -16,18 +16,19 @@
 // # Protocol
 //
 //  1. The secrets are the files at or below each PATH, the variables whose names start with
-//     MILLRACE_SECRET_N_, and the registered values. With -public, a file that has the same content
-//     at or below COPY is no secret.
+//     MILLRACE_SECRET_N_, each VALUE and the registered values. With -public, a file that has the same content
+//     at or below COPY is no secret. Nor is what a [publicFinder] recognizes.
 //  2. The filters of a pod start in the order of their steps, before any command runs. Each takes the
 //     earlier steps' secrets from the state directory and leaves them, with its own, for the next
-//     filter. With -last, it leaves nothing.
+//     filter. With -last, it leaves nothing. With -alone, as in a sidecar, it does not use the state directory.
 //  3. The filter copies descriptor 3 to its standard output, and 4 to its standard error. After each
 //     read it looks for changed secrets, so a value is known before any output that contains it is
 //     copied. It never forgets a value.
 //  4. Standard input receives the step's results, as a termination message. At its end, the filter
 //     copies the remaining output without waiting for background processes.
-//  5. The filter writes one byte to descriptor 5 when it is ready, and another when it has copied all
-//     output. After an error it copies nothing more.
+//  5. The filter writes one byte to descriptor 5 when it is ready. When it has copied all output, it writes a
+//     line with the marks of the secrets in the results; see package secretmarks. After an error it copies nothing more.
+//  6. The filter adds its own remarks to the log only with -explain.
 package main
 
 import (
@@ -41,6 +42,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"millrace/internal/base/secretmarks"
 )
 
 // The descriptors that the entrypoint passes to the filter.
@@ -93,44 +96,71 @@ func runFilter(stateDir string, args []string) error {
 	}
 	flags := flag.NewFlagSet("filter", flag.ContinueOnError)
 	last := flags.Bool("last", false, "this is the pod's last step")
-	volumes, err := parseVolumes(flags, args)
+	alone := flags.Bool("alone", false, "share no secrets with the steps")
+	explain := flags.Bool("explain", false, "log what is not masked")
+	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
 	}
+	if *alone {
+		stateDir = ""
+	}
 	known := newSecrets(stateDir)
-	known.volumes = volumes
-	if err := known.load(os.Environ(), *last); err != nil {
+	known.explain = *explain
+	given.addTo(known)
+	if err := known.load(*last); err != nil {
 		return err
 	}
 	if _, err := unix.Write(progressFD, []byte{0}); err != nil {
 		return err
 	}
-	if err := filterOutput(known); err != nil {
+	inResults, err := filterOutput(known)
+	if err != nil {
 		return err
 	}
-	_, err = unix.Write(progressFD, []byte{0})
+	_, err = fmt.Fprintln(os.NewFile(progressFD, "progress"), secretmarks.Of(inResults...))
 	return err
 }
 
 func runScan(args []string) error {
 	flags := flag.NewFlagSet("scan", flag.ContinueOnError)
 	stateDir := flags.String("state", "", "the `directory` with the registered values")
-	volumes, err := parseVolumes(flags, args)
+	onlyNamed := flags.Bool("only_named", false, "look only at the files that a request names")
+	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
 	}
-	for _, v := range volumes {
+	for _, v := range given.volumes {
 		v.foreign = true
 	}
 	known := newSecrets(*stateDir)
-	known.volumes, known.quiet = volumes, true
-	known.addVariables(os.Environ())
-	return serveScans(known, os.Stdin, os.Stdout)
+	known.patternsOf = patternsInFiles
+	given.addTo(known)
+	return serveScans(known, *onlyNamed, os.Stdin, os.Stdout)
 }
 
-// parseVolumes parses the arguments with the flag -public added, and returns a volume for each PATH.
-func parseVolumes(flags *flag.FlagSet, args []string) (volumes []*volume, _ error) {
+// sources holds the secrets that the arguments name.
+type sources struct {
+	values  []string
+	volumes []*volume
+}
+
+// addTo adds these secrets and those in the environment.
+func (given sources) addTo(known *secrets) {
+	known.volumes = given.volumes
+	known.addVariables(os.Environ())
+	for _, value := range given.values {
+		known.add("", value)
+	}
+}
+
+// parseSources parses the arguments with the flags -value and -public added.
+func parseSources(flags *flag.FlagSet, args []string) (given sources, _ error) {
 	publicCopies := map[string]string{}
+	flags.Func("value", "a `secret` from an earlier task's result", func(value string) error {
+		given.values = append(given.values, value)
+		return nil
+	})
 	flags.Func("public", "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {
 		i := strings.LastIndexByte(value, '=')
 		if i < 0 {
@@ -140,12 +170,12 @@ func parseVolumes(flags *flag.FlagSet, args []string) (volumes []*volume, _ erro
 		return nil
 	})
 	if err := flags.Parse(args); err != nil {
-		return nil, err
+		return given, err
 	}
 	for _, path := range flags.Args() {
-		volumes = append(volumes, &volume{path: path, publicCopy: publicCopies[path]})
+		given.volumes = append(given.volumes, &volume{path: path, publicCopy: publicCopies[path]})
 	}
-	return volumes, nil
+	return given, nil
 }
 
 // logf writes to the step's log, with the entrypoint's prefix.

@@ -143,9 +143,10 @@ func (m *matcher) unfinished(text []byte) int {
 	return len(text)
 }
 
-func (m *matcher) occursIn(text []byte) bool {
-	for range m.matches(text) {
-		return true
+// firstIn returns the first pattern that occurs in text, or "".
+func (m *matcher) firstIn(text []byte) string {
+	for start, end := range m.matches(text) {
+		return string(text[start:end])
 	}
-	return false
+	return ""
 }

@@ -28,22 +28,19 @@ func isMaskable(text string) bool {
 	return len(text) >= minPatternBytes && strings.Trim(text, "-=#*_. \t\r\n") != ""
 }
 
-// patternsOf returns the texts that reveal value, which may repeat. It returns none if the value is too short or too common.
-func patternsOf(value string) []string {
-	trimmed := strings.Trim(value, whitespace)
-	if !isMaskable(trimmed) {
-		return nil
-	}
-	short, binary := len(value) <= maxShortValueBytes, !utf8.ValidString(value)
-	var texts, patterns []string
-	for line := range strings.FieldsFuncSeq(trimmed, func(r rune) bool { return r == '\n' || r == '\r' }) {
-		if line = strings.Trim(line, whitespace); isMaskable(line) {
-			texts = append(texts, line)
+// maxEncodedValueBytes bounds the memory for a large file, such as a key store. It gets patterns only for its lines and for base64(1).
+const maxEncodedValueBytes = 32 << 10
+
+// patternsOf returns the texts that reveal value in a log, which may repeat. lines are those of its lines that are secret by themselves.
+func patternsOf(value string, lines []string) (patterns []string) {
+	if len(value) > maxEncodedValueBytes {
+		for _, line := range lines {
+			patterns = appendWindows(patterns, line, 0, maxPatternBytes, maxPatternBytes)
 		}
+		return appendWindows(patterns, base64.StdEncoding.EncodeToString([]byte(value)), 0, base64Line, base64Line)
 	}
-	if len(texts) == 0 || texts[0] != trimmed && len(trimmed) <= maxShortValueBytes {
-		texts = append(texts, trimmed) // this also hides the short lines
-	}
+	trimmed, short, binary := strings.Trim(value, whitespace), len(value) <= maxShortValueBytes, !utf8.ValidString(value)
+	texts := withWhole(lines, trimmed)
 	for _, text := range texts {
 		for _, form := range formsOf(text, short, binary) {
 			patterns = appendWindows(patterns, form, 0, maxPatternBytes, maxPatternBytes)
@@ -62,6 +59,14 @@ func patternsOf(value string) []string {
 		}
 	}
 	return append(patterns, encoded...)
+}
+
+// withWhole adds a short value to its lines, which also hides the lines that are too short to be masked by themselves.
+func withWhole(lines []string, trimmed string) []string {
+	if len(lines) == 0 || lines[0] != trimmed && len(trimmed) <= maxShortValueBytes {
+		return append(slices.Clip(lines), trimmed)
+	}
+	return lines
 }
 
 // formsOf returns text and its escaped forms. short and binary describe the value that contains it.
@@ -93,14 +98,16 @@ func appendWindows(patterns []string, text string, first, size, step int) []stri
 // base64Window is the shortest part of a value's base64 form that is masked by itself: 9 bytes of the value.
 const base64Window = 12
 
+// base64Line is the length of the lines that base64(1) prints.
+const base64Line = 76
+
 // appendBase64 appends the patterns for the base64 forms of value. The value may be part of a longer
 // input, such as user:password, and the output may be wrapped.
 func appendBase64(patterns []string, value string) []string {
 	data := strings.TrimRight(value, whitespace)
 	for before := range 3 { // the number of other bytes in the value's first group
 		input := strings.Repeat("\x00", before) + data
-		start, end := (before*8+5)/6, len(input)*8/6 // these characters do not depend on the bytes around the value
-		text := base64.StdEncoding.EncodeToString([]byte(input))[start:end]
+		text, start := innerBase64(data, before)
 		var found []string
 		for _, text := range slices.Compact([]string{text, strings.ReplaceAll(strings.ReplaceAll(text, "+", "-"), "/", "_")}) {
 			if len(value) <= maxShortValueBytes {
@@ -109,8 +116,8 @@ func appendBase64(patterns []string, value string) []string {
 			}
 			found = appendWindows(found, text, 0, 64, 64) // the lines of openssl
 			if before == 0 {
-				found = appendWindows(found, text, 0, 76, 76) // the lines of base64(1)
-				found = append(found, text[min(len(text)/64*64, len(text)-base64Window):], text[min(len(text)/76*76, len(text)-base64Window):])
+				found = appendWindows(found, text, 0, base64Line, base64Line)
+				found = append(found, text[min(len(text)/64*64, len(text)-base64Window):], text[min(len(text)/base64Line*base64Line, len(text)-base64Window):])
 			}
 		}
 		from := max(0, len(input)/3*3-base64Window)
@@ -121,6 +128,13 @@ func appendBase64(patterns []string, value string) []string {
 		patterns = append(patterns, found...)
 	}
 	return patterns
+}
+
+// innerBase64 returns the characters of data's base64 form that do not depend on the bytes around data, and where they start.
+func innerBase64(data string, before int) (text string, start int) {
+	input := strings.Repeat("\x00", before) + data
+	start = (before*8 + 5) / 6
+	return base64.StdEncoding.EncodeToString([]byte(input))[start : len(input)*8/6], start
 }
 
 // encodedForms returns text, and the different ways in which common tools write it in a URL and in JSON.

@@ -22,7 +22,7 @@ func TestOutputOfRealToolsIsMasked(t *testing.T) {
 		{"six666", `x=$(echo "$V" | base64); set -x; [[ given != "$x" ]]`, "+ [[ given != *** ]]\n"},
 		{`it's "JSON"`, `set -x; : "${V//\"/\\\"}"`, "+ : '***'\n"},
 		{"user:\n  client-key-data: " + inBase64(key), `echo "${V##* }" | base64 -d`, strings.Repeat("***\n", 13)},
-		{"key: " + inBase64("\x00\xffa binary key"), `echo "${V##* }" | base64 -d`, "***"},
+		{"key: " + inBase64("\x00\xffa binary key"), `echo "${V##* }" | base64 -d`, "\x00***"}, // a stream passes NULs on
 		{"https://" + token + "@host/app.git", `echo "${V%/*}"`, "https://***@host\n"},
 		{"two  spaces", `echo $V`, "***\n"},
 		{password, `printf %q "$V"`, "***"},

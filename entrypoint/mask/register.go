@@ -60,8 +60,8 @@ func (r *registry) readNew(add func(value string)) error {
 			break
 		}
 		value, err := strconv.Unquote(string(quoted))
-		if err != nil {
-			return fmt.Errorf("%s is damaged; register values only with $MILLRACE_MASK", r.path)
+		if err != nil { // a step has written the line itself
+			value = string(quoted)
 		}
 		add(value)
 		r.read += int64(len(line))

@@ -1,32 +1,45 @@
 package main
 
 import (
+	"cmp"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
+	"unicode/utf8"
 )
 
-// serveScans answers each directory in requests with the reason why it must not be saved, or with "". Both are JSON strings.
-func serveScans(known *secrets, requests io.Reader, answers io.Writer) error {
-	dirs := make(chan string)
+// serveScans answers each request with the reason why its files must not be saved, or with "". A request is a JSON array of a directory
+// and the names of files in it, which have Go's quotes because they need not be UTF-8. An answer is a JSON string.
+// With onlyNamed, it does not look at the directory's other files.
+func serveScans(known *secrets, onlyNamed bool, requests io.Reader, answers io.Writer) error {
+	queue := make(chan []string)
 	go func() {
-		defer close(dirs)
-		for decoder, dir := json.NewDecoder(requests), ""; decoder.Decode(&dir) == nil; {
-			dirs <- dir
+		defer close(queue)
+		for decoder := json.NewDecoder(requests); ; {
+			var request []string
+			if decoder.Decode(&request) != nil {
+				return
+			}
+			queue <- request
 		}
 	}()
-	unreadable := known.refresh() // once a value has been missed, no directory can be called clean
+	unreadable := known.refresh() // once a value has been missed, no file can be called clean
 	for poll := time.Tick(refreshInterval); ; {
-		var dir string
+		var request []string
 		open := true
 		select {
 		case <-poll:
-		case dir, open = <-dirs:
+		case request, open = <-queue:
 		}
 		if !open {
 			return nil
@@ -34,13 +47,13 @@ func serveScans(known *secrets, requests io.Reader, answers io.Writer) error {
 		if unreadable == nil {
 			unreadable = known.refresh()
 		}
-		if dir == "" {
+		if len(request) == 0 {
 			continue
 		}
 		problem := ""
 		if unreadable != nil {
 			problem = fmt.Sprint("cannot check it for secrets: ", unreadable)
-		} else if err := scanDir(known.matcher(), dir); err != nil {
+		} else if err := scanFiles(known, request[0], filesOf(request, onlyNamed)); err != nil {
 			problem = string(new(stream).mask(known.matcher(), []byte(err.Error()), true)) // a file's name may be the secret
 		}
 		if err := json.NewEncoder(answers).Encode(problem); err != nil {
@@ -49,49 +62,109 @@ func serveScans(known *secrets, requests io.Reader, answers io.Writer) error {
 	}
 }
 
-var errHoldsSecret = errors.New("a secret of the task is in")
-
-// scanDir fails if a secret is in a file's name or content, or in a symlink's target.
-func scanDir(m *matcher, dir string) error {
-	buffer := make([]byte, maxPatternBytes+readSize)
-	err := filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || file == dir {
-			return err
+// scanFiles fails if a secret is in a file's name or content, or in a symlink's target.
+func scanFiles(known *secrets, dir string, names iter.Seq2[string, error]) error {
+	m, buffer := known.matcher(), make([]byte, maxPatternBytes+readSize)
+	for name, err := range names {
+		pattern := m.firstIn([]byte(name))
+		if pattern == "" && err == nil {
+			pattern, err = firstInFile(m, filepath.Join(dir, name), buffer)
 		}
-		name, target, found := file[len(dir)+1:], "", false
-		if entry.Type() == fs.ModeSymlink {
-			target, err = os.Readlink(file)
-		} else if entry.Type().IsRegular() {
-			found, err = fileContains(m, file, buffer)
+		if err != nil {
+			return fmt.Errorf("cannot check it for secrets: %w", err)
 		}
-		if found || m.occursIn([]byte(name)) || m.occursIn([]byte(target)) {
-			return fmt.Errorf("%w %s; cache a directory without that file", errHoldsSecret, name)
+		if pattern == "" {
+			continue
 		}
-		return err
-	})
-	if err != nil && !errors.Is(err, errHoldsSecret) {
-		return fmt.Errorf("cannot check it for secrets: %w", err)
+		if source := known.nameOf(pattern); source != "" {
+			return fmt.Errorf("a secret of the task is in %s; cache a directory without that file, or move %s to a ConfigMap if it is no secret", name, source)
+		}
+		return fmt.Errorf("a secret of the task is in %s; cache a directory without that file", name)
 	}
-	return err
+	return nil
 }
 
-func fileContains(m *matcher, name string, buffer []byte) (bool, error) {
+func filesOf(request []string, onlyNamed bool) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		if onlyNamed {
+			for _, quoted := range request[1:] {
+				if !yield(strconv.Unquote(quoted)) {
+					return
+				}
+			}
+			return
+		}
+		_ = filepath.WalkDir(request[0], func(file string, _ fs.DirEntry, err error) error { // yield gets the errors
+			if name := strings.TrimPrefix(file[len(request[0]):], "/"); !yield(cmp.Or(name, "."), err) {
+				return fs.SkipAll
+			}
+			return nil
+		})
+	}
+}
+
+// nameOf returns the variable or file whose value has the pattern, or "".
+func (s *secrets) nameOf(pattern string) (found string) {
+	for value, name := range s.values {
+		if name != "" && slices.Contains(s.appendPatterns(nil, value), pattern) {
+			found = min(name, cmp.Or(found, name))
+		}
+	}
+	return found
+}
+
+func firstInFile(m *matcher, name string, buffer []byte) (pattern string, _ error) {
+	switch info, err := os.Lstat(name); {
+	case err != nil:
+		return "", err
+	case info.Mode().Type() == fs.ModeSymlink:
+		target, err := os.Readlink(name)
+		return m.firstIn([]byte(target)), err
+	case !info.Mode().IsRegular():
+		return "", nil
+	}
 	file, err := os.Open(name)
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	defer file.Close()
 	for kept := 0; ; {
 		n, err := file.Read(buffer[kept:])
 		text := buffer[:kept+n]
-		switch {
-		case errors.Is(err, io.EOF):
-			return false, nil
-		case err != nil:
-			return false, err
-		case m.occursIn(text):
-			return true, nil
+		if errors.Is(err, io.EOF) {
+			return "", nil
+		} else if pattern := m.firstIn(text); pattern != "" || err != nil {
+			return pattern, err
 		}
 		kept = copy(buffer, text[max(0, len(text)-maxPatternBytes):]) // a pattern may span two reads
 	}
+}
+
+// patternsInFiles is like patternsOf, but leaves out the fragments that different keys and configuration files have in common. In a log,
+// a wrong match hides a few bytes. Here it would keep a cache from ever being saved, because libraries have keys in their test data.
+func patternsInFiles(value string, lines []string) (patterns []string) {
+	trimmed, short := strings.Trim(value, whitespace), len(value) <= maxShortValueBytes
+	lines = slices.DeleteFunc(lines, func(line string) bool { return line != trimmed && !looksGenerated(line) })
+	for _, text := range withWhole(lines, trimmed) {
+		for _, form := range formsOf(text, short, !utf8.ValidString(value) || len(value) > maxEncodedValueBytes) {
+			patterns = appendWindows(patterns, form, 0, maxPatternBytes, maxPatternBytes)
+		}
+	}
+	for before := range 3 {
+		text, _ := innerBase64(trimmed, before)
+		patterns = appendWindows(patterns, text, 0, maxPatternBytes, maxPatternBytes)
+	}
+	wrapped := base64.StdEncoding.EncodeToString([]byte(value))
+	for at := 0; at+base64Line < len(wrapped); at += base64Line {
+		if short || at >= 2*base64Line { // the first lines encode the header of a key
+			patterns = append(patterns, wrapped[at:at+base64Line])
+		}
+	}
+	return patterns
+}
+
+// looksGenerated reports whether a line has more letters and digits in a row than words have, and is not how every OpenSSH key starts.
+func looksGenerated(line string) bool {
+	runs := strings.FieldsFunc(line, func(r rune) bool { return !isAlphanumeric(r) })
+	return slices.ContainsFunc(runs, func(run string) bool { return len(run) >= minTokenBytes }) && !strings.HasPrefix(line, "b3BlbnNzaC1rZXktdjE")
 }

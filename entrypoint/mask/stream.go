@@ -8,17 +8,20 @@ const maxReleaseBytes = 3
 
 // A stream masks output that arrives in chunks. The result does not depend on where the chunks end.
 type stream struct {
-	held   []byte // the end of the input, which is the start of a pattern
+	held   []byte // the end of the input, without decorations, which is the start of a pattern
 	done   int    // how many bytes of held have already been output or replaced
 	masked bool   // the output ends with a replacement
 	out    []byte
+
+	decorations decorations // those within held
 }
 
 // mask returns the output for the next chunk, which is valid until the next call. After the last chunk, it holds nothing back.
 func (s *stream) mask(m *matcher, chunk []byte, last bool) []byte {
-	text := append(s.held, chunk...) //nolint:gocritic // held is assigned below
+	overfull := len(s.decorations.text) > maxHeldDecorationBytes
+	text := s.decorations.split(s.held, chunk, last)
 	hold := len(text)
-	if !last {
+	if !last && (!overfull || len(text) > len(s.held)) {
 		hold = m.unfinished(text)
 	}
 	s.out = s.out[:0]
@@ -36,13 +39,14 @@ func (s *stream) mask(m *matcher, chunk []byte, last bool) []byte {
 	}
 	s.keep(text, hold)
 	s.held, s.done = text[:copy(text, text[hold:])], s.done-hold
+	s.decorations.shift(hold)
 	return s.out
 }
 
 // keep outputs text up to end, unchanged.
 func (s *stream) keep(text []byte, end int) {
+	s.out = s.decorations.appendText(s.out, text, s.done, max(s.done, end))
 	if end > s.done {
-		s.out = append(s.out, text[s.done:end]...)
 		s.done, s.masked = end, false
 	}
 }

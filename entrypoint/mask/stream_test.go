@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"math/rand/v2"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,6 +64,8 @@ func maskNaively(patterns []string, text string) string {
 	return out.String()
 }
 
+var decorationPattern = regexp.MustCompile("\x00+|\x1b\\[[0-9:;?]{0,61}[A-Za-z]")
+
 // leaksOf returns the value in the forms that the standard library's encoders give it.
 func leaksOf(value string) []string {
 	quoted, err := json.Marshal(value)
@@ -76,6 +79,11 @@ func leaksOf(value string) []string {
 	}
 }
 
+func hasPublicLine(value string) bool {
+	_, hasPublic := newPublicFinder().secretLines(value)
+	return hasPublic
+}
+
 // checkMasking masks filler and the values' encodings, in chunks that the seed chooses.
 func checkMasking(t *testing.T, values []string, filler string, seed uint64) {
 	t.Helper()
@@ -83,7 +91,7 @@ func checkMasking(t *testing.T, values []string, filler string, seed uint64) {
 	var leaks []string
 	for _, value := range values {
 		// A value with an asterisk could reappear around a replacement.
-		if value = strings.Trim(value, whitespace); isMaskable(value) && !strings.Contains(value, "*") {
+		if value = strings.Trim(value, whitespace); isMaskable(withoutDecorations(value)) && !strings.Contains(value, "*") && !hasPublicLine(value) {
 			leaks = append(leaks, leaksOf(value)...)
 		}
 	}
@@ -98,7 +106,12 @@ func checkMasking(t *testing.T, values []string, filler string, seed uint64) {
 			t.Fatalf("the pattern %q has %d bytes", p, len(p))
 		}
 	}
-	want := maskNaively(m.patterns, text)
+	want := maskWhole(m, text)
+	decorations := strings.Join(decorationPattern.FindAllString(text, -1), "")
+	if plain := maskNaively(m.patterns, decorationPattern.ReplaceAllString(text, "")); len(want) != len(plain)+len(decorations) ||
+		!strings.Contains(text, "\x1b") && strings.ReplaceAll(want, "\x00", "") != plain {
+		t.Fatalf("values %q:\ntext %q\n got %q\nwant %q and the decorations", values, text, want, plain)
+	}
 	for _, maxChunk := range []int{1, 7, 300, 3000, 1 << 20} {
 		got := maskInChunks(m, text, func() int { return 1 + r.IntN(maxChunk) })
 		if got != want {
@@ -169,6 +182,31 @@ func TestOutputWithoutASecretIsUnchanged(t *testing.T) {
 	if got := maskInChunks(matcherFor(values...), string(text), func() int { return 1 + r.IntN(5000) }); !bytes.Equal([]byte(got), text) {
 		t.Error("the output has changed")
 	}
+}
+
+func TestDecorationsDoNotHideASecretFromTheFilter(t *testing.T) {
+	const red, reset = "\x1b[01;31m\x1b[K", "\x1b[m\x1b[K"
+	m := matcherFor("ghp_0123456789abcdef")
+	for text, want := range map[string]string{
+		"T=" + red + "ghp_" + reset + "0123456789abcdef\n":                "T=" + red + "***" + reset + "\n",
+		strings.Join(strings.Split("<ghp_0123456789abcdef>", ""), "\x00"): "<\x00***" + strings.Repeat("\x00", 20) + ">",
+		red + "ghp_" + reset + "other \x1b \x1b[1":                        red + "ghp_" + reset + "other \x1b \x1b[1",
+	} {
+		for _, size := range []int{1, 2, 5, 1000} {
+			if got := maskInChunks(m, text, func() int { return size }); got != want {
+				t.Errorf("%q in chunks of %d bytes: got %q, want %q", text, size, got, want)
+			}
+		}
+	}
+}
+
+func TestEndlessDecorationsAreNotHeldBack(t *testing.T) {
+	m, s, written := matcherFor("hunter2-is-secret"), &stream{}, 0
+	s.mask(m, []byte("hunter"), false)
+	for range 100 {
+		written += len(s.mask(m, make([]byte, readSize), false))
+	}
+	require.Equal(t, written, len("hunter")+100*readSize)
 }
 
 func TestOnlyTheStartOfASecretIsHeldBack(t *testing.T) {

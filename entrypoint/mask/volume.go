@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -20,8 +19,9 @@ type volume struct {
 	publicCopy string // if set, holds the files of a projected volume that do not come from a Secret
 	foreign    bool   // the steps run in other containers, so they may be able to read what this process cannot
 
-	root    string // the file or directory to read
-	version fileVersion
+	root     string // the file or directory to read
+	version  fileVersion
+	reported bool
 }
 
 type fileVersion struct {
@@ -40,17 +40,17 @@ func (v *volume) readIfChanged(add func(name, value string)) error {
 	for {
 		var stat unix.Stat_t
 		if err := unix.Stat(v.root, &stat); err != nil {
-			return v.explain(&fs.PathError{Op: "stat", Path: v.path, Err: err})
+			return v.reportOnce(&fs.PathError{Op: "stat", Path: v.path, Err: err})
 		}
 		version := fileVersion{stat.Ino, stat.Ctim}
 		if version == v.version {
 			return nil
 		}
 		// If the kubelet replaces the files meanwhile, the next round reads the new ones.
-		if err := v.read("", add); err != nil {
-			return err
+		err := v.read("", add)
+		if v.version = version; err != nil {
+			return v.reportOnce(err)
 		}
-		v.version = version
 	}
 }
 
@@ -64,10 +64,10 @@ func (v *volume) read(name string, add func(name, value string)) error {
 		return nil
 	}
 	if !errors.Is(err, unix.EISDIR) {
-		return v.explain(err)
+		return unlessMissing(err)
 	}
 	entries, err := os.ReadDir(filepath.Join(v.root, name))
-	err = v.explain(err)
+	err = unlessMissing(err)
 	for _, entry := range entries {
 		err = errors.Join(err, v.read(filepath.Join(name, entry.Name()), add))
 	}
@@ -82,19 +82,24 @@ func (v *volume) isPublic(name string, content []byte) bool {
 	return err == nil && bytes.Equal(public, content)
 }
 
-// explain returns nil if the error shows that the step cannot read the file either.
-func (v *volume) explain(err error) error {
-	switch {
-	case err == nil, errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENOTDIR):
-		return nil
-	case v.foreign:
-		return err
-	case !errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("cannot mask the secrets in %s: %w", v.path, err)
-	}
-	if noNewPrivileges, _ := unix.PrctlRetInt(unix.PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0); noNewPrivileges == 1 { // otherwise the step may use sudo
+// reportOnce returns only the volume's first error.
+func (v *volume) reportOnce(err error) error {
+	if err = unlessMissing(err); err == nil || v.reported {
 		return nil
 	}
-	return fmt.Errorf("cannot mask the secrets in %s: %w; let user %d read them with defaultMode or fsGroup, "+
-		"or set the step's securityContext.allowPrivilegeEscalation to false", v.path, err, os.Geteuid())
+	v.reported = true
+	return err
+}
+
+func unlessMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENOTDIR) {
+		return nil
+	}
+	return err
+}
+
+// mayChangeUser reports whether the step could use a program such as sudo to read what this process cannot.
+func mayChangeUser() bool {
+	noNewPrivileges, _ := unix.PrctlRetInt(unix.PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0)
+	return noNewPrivileges != 1
 }

@@ -166,7 +166,7 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 			return before.Report, nil
 		}
 		var saved layers.CacheState
-		c.Room, c.BeforeUpload = before.Room, func() error { return scanner.check(ctx, c.Dir) }
+		c.Room, c.BeforeUpload = before.Room, func(names []string) error { return scanner.check(ctx, c.Dir, names) }
 		if err == nil && job.Chosen { // no later task sees the directory, so leave out what each restore would remove
 			err = buildtools.Sweep(job.Name, c.Dir, true)
 		}

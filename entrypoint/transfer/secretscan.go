@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"strconv"
 	"sync"
 )
 
@@ -21,7 +22,7 @@ type secretScanner struct {
 	err      error
 }
 
-// startSecretScanner runs a program with arguments. It returns nil, which accepts every directory, if the task has no masking.
+// startSecretScanner runs a program with arguments. It returns nil, which accepts every directory, if there are none.
 func startSecretScanner(ctx context.Context, command []string) *secretScanner {
 	if len(command) == 0 {
 		return nil
@@ -39,17 +40,20 @@ func startSecretScanner(ctx context.Context, command []string) *secretScanner {
 	return s
 }
 
-// check fails if dir contains a secret, or if that cannot be ruled out.
-func (s *secretScanner) check(ctx context.Context, dir string) error {
+// check fails if one of the named files in dir contains a secret, or if that cannot be ruled out.
+func (s *secretScanner) check(ctx context.Context, dir string, names []string) error {
 	if s == nil {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var problem string
+	problem, request := "", []string{dir}
+	for _, name := range names {
+		request = append(request, strconv.Quote(name))
+	}
 	if s.err == nil {
 		defer context.AfterFunc(ctx, func() { _ = s.process.Process.Kill() })()
-		if s.err = json.NewEncoder(s.requests).Encode(dir); s.err == nil {
+		if s.err = json.NewEncoder(s.requests).Encode(request); s.err == nil {
 			s.err = s.answers.Decode(&problem)
 		}
 	}

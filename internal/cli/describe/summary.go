@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/cachespec"
 	"millrace/internal/base/pure"
+	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/stepusage"
 )
@@ -39,6 +40,7 @@ type Summary struct {
 	Hints    []string `json:"hints,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 
+	secrets    secretmarks.Set
 	cacheNotes []string
 	startDelay string // how the run spent the time before StartTime, such as "in the queue"; empty if the table shows it
 	uploading  bool   // this process is uploading the run's files; only Live sets it
@@ -196,6 +198,9 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	}
 	s.Namespace, s.Name, s.UID, s.Done = run.GetNamespace(), run.GetName(), string(run.GetUID()), s.State.done()
 	s.startDelay = startDelay(run)
+	if s.secrets = secretsOf(snap); len(s.secrets) > 0 {
+		s.hideSecrets(s.secrets)
+	}
 	s.CriticalPath = markCriticalPath(s.Task, "")
 	s.Failures = collectFailures(s.Task)
 	s.Results = pure.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })

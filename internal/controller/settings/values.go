@@ -43,7 +43,7 @@ type Values struct {
 	SurfacePodEvents   bool
 	ImmutableLabels    bool
 	ReserveLargestStep bool
-	MaskSecrets        bool
+	MaskSecrets        *bool
 	RequireMaskSecrets []string
 
 	recordKeepDescriptions bool // whether a run's status.provenance lists keep-status-spec-descriptions; see descriptionsOption

@@ -47,8 +47,10 @@ type Cache struct {
 	// MaxStagedBytes is for a directory that other pods can see. If the layers are no larger, RestoreCache downloads and verifies
 	// them beside Index before it changes Dir.
 	MaxStagedBytes int64
-	// BeforeExtract, if set, is called before RestoreCache changes Dir. BeforeUpload is called after SaveCache has read the changes.
-	BeforeExtract, BeforeUpload func() error
+	// BeforeExtract, if set, is called before RestoreCache changes Dir.
+	BeforeExtract func() error
+	// BeforeUpload, if set, is called after SaveCache has read the changes, with the names of the files that it will upload.
+	BeforeUpload func(names []string) error
 }
 
 // A CacheState describes a manifest of a cache. The zero value is an empty cache.

@@ -41,7 +41,7 @@ func (r *Repository) SaveCache(ctx context.Context, base CacheState, c Cache) (s
 			}
 		}
 		if c.BeforeUpload != nil {
-			if err := c.BeforeUpload(); err != nil {
+			if err := c.BeforeUpload(p.names); err != nil {
 				return err
 			}
 		}
@@ -72,6 +72,7 @@ type cachePacker struct {
 	next   *indexEntry // the first entry that has not been compared; nil after the last
 	buffer []byte
 
+	names          []string // of the files in the layer
 	files, changes int
 	size, written  int64
 	used, added    Space // of all files, and of those in the layer
@@ -163,7 +164,7 @@ func (p *cachePacker) add(name string, is stat) error {
 			return err
 		}
 	}
-	p.changes, p.added = p.changes+1, p.added.Plus(space)
+	p.changes, p.added, p.names = p.changes+1, p.added.Plus(space), append(p.names, name)
 	header := &tar.Header{Name: name, Typeflag: tar.TypeDir, Mode: int64(is.Mode &^ unix.S_IFMT), Uid: int(is.UID), Gid: int(is.GID)}
 	if is.isRegular() {
 		header.Typeflag, header.Size = tar.TypeReg, is.Size

@@ -43,9 +43,9 @@ func ForTaskRuns(parts Parts) []taskrun.Feature {
 		groups.TaskRuns(parts.Groups),
 		registryworkspaces.TaskRuns(),
 		memory.TaskRuns(),
-		reserve.TaskRuns(),                               // after memory, whose raises it must see
-		caches.TaskRuns(parts.CountCaches, masking.Scan), // a cache that holds a secret is not saved
 		masking.TaskRuns(),
+		reserve.TaskRuns(),                               // after memory and masking, whose raises it must see
+		caches.TaskRuns(parts.CountCaches, masking.Scan), // a cache that holds a secret is not saved
 		reuse.TaskRuns(),
 		waiting.TaskRuns(),
 		usage.TaskRuns(),
@@ -66,6 +66,7 @@ func ForPipelineRuns(parts Parts) []pipelinerun.Feature {
 		registryworkspaces.PipelineRuns(),                                // after reuse, because a run that reuses tasks keeps their registry
 		failures.PipelineRuns(),
 		waiting.PipelineRuns(parts.Prestart),
+		masking.PipelineRuns(), // last, because it reads the finished status
 	}
 }
 

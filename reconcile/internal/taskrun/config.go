@@ -98,8 +98,9 @@ type Config struct {
 	OpenShift bool
 	// ReserveLargestStep makes a pod request the CPU and memory of its largest step. crds.AnnotationReserveLargestStep on a run overrides it.
 	ReserveLargestStep bool
-	// MaskSecrets makes the steps' logs show *** in place of their secrets. crds.AnnotationMaskSecrets on a run overrides it.
-	MaskSecrets bool
+	// MaskSecrets makes the steps' logs show *** in place of their secrets. If it is nil, that applies to the
+	// tasks that have a secret. crds.AnnotationMaskSecrets on a run overrides it.
+	MaskSecrets *bool
 	// RequireMaskSecrets lists the namespaces in which no annotation turns masking off. A name can have the wildcard "*".
 	RequireMaskSecrets []string
 	// CacheRepository is the OCI repository for the caches of runs that name none.

@@ -34,12 +34,14 @@ crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
 crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/base/cachespec, internal/retrymemory,
   test/util/cputime]
-entrypoint: [internal/base/buildtools, internal/files/edits, test/util/race, test/util/require]
+entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/secretmarks, internal/files/edits, test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
-entrypoint/mask: [test/util/require]
+entrypoint/mask: [internal/base/secretmarks, test/util/require]
 entrypoint/transfer: [crds, internal/base/buildtools, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins, internal/network/plainhttp,
   test/util/filetest, test/util/require]
+internal/base/logcipher: []
+internal/base/secretmarks: [test/util/require]
 internal/files/archive: [test/util/filetest]
 internal/files/edits: []
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
@@ -174,8 +176,8 @@ reconcile/internal/taskrun/pod: [crds, crds/defaulting, crds/reference, crds/val
   internal/base/mounted, internal/base/notes, internal/base/pure, reconcile/internal/legacy, reconcile/internal/taskrun/failure,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables,
   test/util/cputime, test/util/fixture]
-reconcile/internal/taskrun/status: [crds, internal/base/pure, reconcile/controls, reconcile/internal/describe, reconcile/internal/taskrun/failure,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, test/util/fixture]
+reconcile/internal/taskrun/status: [crds, internal/base/logcipher, internal/base/pure, reconcile/controls, reconcile/internal/describe,
+  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, test/util/fixture]
 reconcile/internal/taskrun/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure,
   reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables,
   test/util/cputime, test/util/fixture]
@@ -268,9 +270,9 @@ internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, t
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
 internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/externalqueue, internal/base/pure,
-  internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage,
-  internal/retrymemory, internal/stepusage, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden, test/util/require,
-  test/util/testserver]
+  internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal,
+  internal/cli/usage, internal/retrymemory, internal/stepusage, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden,
+  test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command,

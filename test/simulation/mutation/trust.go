@@ -20,7 +20,7 @@ func trustMutations() []Mutation {
 		{
 			Name: "changed-secret-reused", Description: "a retest reuses a task whose settings have changed", CaughtBy: "I33",
 			Dir: "reconcile/rerun", Plans: history(27),
-			Old: `case now != reads[object]:`, New: `case now != reads[object] && !mutated("changed-secret-reused"):`,
+			Old: `case now != before:`, New: `case now != before && !mutated("changed-secret-reused"):`,
 		},
 		{
 			Name: "key-without-commit", Description: "a run reuses the clone of a branch that has moved", CaughtBy: "I33",

@@ -208,6 +208,29 @@ func Boolean(field *bool, defaultValue bool) Value {
 	}
 }
 
+// OptionalBoolean is like Boolean, for a setting whose default is neither true nor false. The empty text stands for that default.
+func OptionalBoolean(field **bool) Value {
+	*field = nil
+	parse := func(text string) (b *bool, err error) {
+		if text != "" {
+			b = new(bool)
+			err = Boolean(b, false).Set(text)
+		}
+		return b, err
+	}
+	format := func(b *bool) string {
+		if b == nil {
+			return ""
+		}
+		return strconv.FormatBool(*b)
+	}
+	return fieldValue[*bool]{field, "boolean", parse, format,
+		func(decoded any) (string, bool) { b, ok := decoded.(bool); return strconv.FormatBool(b), ok },
+		func(b *bool) any { return b },
+		[]string{"true", "false"},
+	}
+}
+
 // List binds a comma-separated list, and drops empty elements.
 func List(field *[]string, defaultValue ...string) Value {
 	*field = defaultValue

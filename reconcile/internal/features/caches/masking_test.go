@@ -24,7 +24,7 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
     {image: i, command: [c], volumeMounts: [{name: key, mountPath: /key, subPath: file}, {name: plain, mountPath: /plain}]}]}}}`), run))
 	describe := func(masked bool) (parts []string) {
 		in := pod.Input{Run: run, Spec: run.Spec.TaskSpec}
-		in.Config = pod.Config{MaskSecrets: masked, Features: []pod.Feature{TaskRuns(nil, masking.Scan).Pod, masking.TaskRuns().Pod}}
+		in.Config = pod.Config{MaskSecrets: &masked, Features: []pod.Feature{masking.TaskRuns().Pod, TaskRuns(nil, masking.Scan).Pod}}
 		only := cache{Dir: "/c"}
 		only.Name = "c"
 		in.Notes.Put([]cache{only})
@@ -49,10 +49,10 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
 		}
 		return parts
 	}
-	require.Equal(t, describe(false), []string(nil))
-	require.Equal(t, describe(true), []string{
+	want := []string{
 		"/mask", "scan", "-state=/tekton/mask", "/tekton/mask-steps/0", "/var/run/secrets/kubernetes.io/serviceaccount/token",
-		"MILLRACE_SECRET_1_B", "MILLRACE_SECRET_2_*",
-		"key/file at /tekton/mask-steps/0", "tekton-internal-mask/ at /tekton/mask",
-	})
+		"MILLRACE_SECRET_1_B..k", "MILLRACE_SECRET_2_*", "key/file at /tekton/mask-steps/0",
+	}
+	require.Equal(t, describe(false), want)
+	require.Equal(t, describe(true), append(want, "tekton-internal-mask/ at /tekton/mask"))
 }

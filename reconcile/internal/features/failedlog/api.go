@@ -19,7 +19,7 @@ const readTimeout = 5 * time.Second
 func (k keeper) warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan bool, _ error) {
 	if isWanted(p.Run) && !k.masks(pod) {
 		p.Event(corev1.EventTypeWarning, "LogNotKept",
-			crds.AnnotationKeepFailedLog+" has no effect without masking; also set "+crds.AnnotationMaskSecrets+` to "true"`)
+			crds.AnnotationKeepFailedLog+" has no effect, because masking is turned off; set "+crds.AnnotationMaskSecrets+` to "true"`)
 	}
 	return false, nil
 }

@@ -71,9 +71,10 @@ func failedContainer(pod *corev1.Pod) string {
 	return ""
 }
 
-// lastLines returns the end of a log as valid text. It drops NUL, which Tekton Results cannot store and a variable cannot hold.
+// lastLines returns the end of a log as valid text. It replaces NUL, which Tekton Results cannot store and a variable cannot hold.
+// Dropping it could join the pieces of a secret.
 func lastLines(log []byte) string {
-	text := strings.ToValidUTF8(strings.ReplaceAll(string(log), "\x00", ""), "\uFFFD")
+	text := strings.ToValidUTF8(strings.ReplaceAll(string(log), "\x00", "\uFFFD"), "\uFFFD")
 	if len(text) <= maxBytes {
 		return text
 	}

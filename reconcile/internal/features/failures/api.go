@@ -13,7 +13,6 @@ import (
 	"millrace/crds"
 	"millrace/reconcile/internal/pipelinerun"
 	"millrace/reconcile/internal/pipelinerun/planner"
-	"millrace/reconcile/internal/pipelinerun/runinfo"
 )
 
 // addCause adds causeResult to the results of a failed child, if a finally task can read it.
@@ -33,19 +32,18 @@ func explain(ctx context.Context, p *pipelinerun.Pass, parent *crds.PipelineRun,
 	if !metav1.IsControlledBy(child, parent) { // forged references could form a cycle
 		return nil, nil
 	}
-	task := child.GetLabels()[runinfo.LabelPipelineTask]
 	switch run := child.(type) {
 	case *crds.TaskRun:
 		cancelled := run.IsCancelled() && !strings.HasSuffix(string(run.Spec.StatusMessage), planner.TimedOutSuffix)
 		if reason := crds.TaskRunReason(run.Succeeded().Reason); run.IsFailed() && reason != crds.TaskRunReasonFailureIgnored &&
 			(!cancelled || reason != crds.TaskRunReasonCancelled) {
-			return []string{taskRunEntry(prefix+labelOf(parent, task, run.Spec.Params), run)}, nil
+			return []string{taskRunEntry(prefix+labelOf(parent, run, run.Spec.Params), run)}, nil
 		}
 	case *crds.PipelineRun:
 		if !run.IsFailed() || run.UID == p.Run.UID {
 			return nil, nil
 		}
-		label := prefix + labelOf(parent, task, run.Spec.Params)
+		label := prefix + labelOf(parent, run, run.Spec.Params)
 		for _, ref := range run.Status.ChildReferences {
 			inner, err := readChild(ctx, p, ref)
 			var more []string

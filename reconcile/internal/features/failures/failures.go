@@ -14,15 +14,18 @@ import (
 	"unicode"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
 	"millrace/internal/base/pure"
+	"millrace/internal/base/secretmarks"
 	"millrace/reconcile/internal/pipelinerun"
 	"millrace/reconcile/internal/pipelinerun/children"
 	"millrace/reconcile/internal/pipelinerun/dag"
 	"millrace/reconcile/internal/pipelinerun/failure"
 	"millrace/reconcile/internal/pipelinerun/planner"
+	"millrace/reconcile/internal/pipelinerun/runinfo"
 )
 
 // These constants keep the text small enough for a notification.
@@ -37,7 +40,9 @@ const causeResult = "(cause)"
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
 func PipelineRuns() pipelinerun.Feature {
-	return pipelinerun.Feature{Results: addCause, Plan: planner.Feature{BeforeTask: noteFailures}, Children: children.Feature{Annotate: annotate}}
+	return pipelinerun.Feature{
+		Results: addCause, Plan: planner.Feature{BeforeTask: noteFailures, Revise: clearInPipelineRun}, Children: children.Feature{Annotate: annotate},
+	}
 }
 
 // A summary is the note of a finally task that starts after a failure.
@@ -120,7 +125,8 @@ func joinWithinLimit(entries []string) string {
 	return text
 }
 
-var colourCode = regexp.MustCompile("\x1b\\[[0-9;]*[A-Za-z]")
+// colourCode matches only what masking looks past, so removing it cannot join the pieces of a secret.
+var colourCode = regexp.MustCompile("\x1b\\[[0-9;]{0,60}[A-Za-z]")
 
 // taskRunEntry describes a failed TaskRun, with the end of its log if that was kept.
 func taskRunEntry(label string, run *crds.TaskRun) string {
@@ -130,7 +136,8 @@ func taskRunEntry(label string, run *crds.TaskRun) string {
 }
 
 // labelOf names a child by its pipeline task, and by its combination if that task has a matrix, as in test[os=linux].
-func labelOf(parent *crds.PipelineRun, task string, params crds.Params) string {
+func labelOf(parent *crds.PipelineRun, child metav1.Object, params crds.Params) string {
+	task, secrets := child.GetLabels()[runinfo.LabelPipelineTask], secretmarks.Parse(child.GetAnnotations()[crds.AnnotationSecretMarks])
 	spec := cmp.Or(parent.Status.PipelineSpec, &crds.PipelineSpec{})
 	tasks := slices.Concat(spec.Tasks, spec.Finally)
 	i := slices.IndexFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == task && t.Matrix != nil })
@@ -144,7 +151,7 @@ func labelOf(parent *crds.PipelineRun, task string, params crds.Params) string {
 	var values []string
 	for _, param := range params {
 		if slices.ContainsFunc(varied, func(p crds.Param) bool { return p.Name == param.Name }) {
-			values = append(values, fmt.Sprintf("%s=%.40s", param.Name, param.Value.StringVal))
+			values = append(values, fmt.Sprintf("%s=%.40s", param.Name, secrets.Hide(param.Value.StringVal)))
 		}
 	}
 	return task + "[" + strings.Join(values, ",") + "]"

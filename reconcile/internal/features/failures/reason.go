@@ -9,7 +9,9 @@ import (
 )
 
 // TaskRuns applies crds.AnnotationStepFailureReason.
-func TaskRuns() taskrun.Feature { return taskrun.Feature{Plan: plan.Feature{Revise: useGenericReason}} }
+func TaskRuns() taskrun.Feature {
+	return taskrun.Feature{Plan: plan.Feature{Revise: func(pl *plan.Planner, p plan.Plan) plan.Plan { return clearInTaskRun(pl, useGenericReason(pl, p)) }}}
+}
 
 // useGenericReason changes only the run's last status, so retry policies still see StepFailed. It keeps StepOOM: for the reason Failed,
 // Pipelines-as-Code quotes the log instead of the message, and a log does not show an OOM kill.

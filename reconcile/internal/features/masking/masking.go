@@ -1,74 +1,114 @@
-// Package masking tells each step where its secrets are. The program entrypoint/mask reads them, and hides them in the log.
+// Package masking keeps secrets out of logs and messages. It tells each step and sidecar where its secrets are, and the program
+// entrypoint/mask reads them and hides them in the log. It also follows a secret that a task passes on in a result; see results.go.
 package masking
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/crds/validation"
 	"millrace/reconcile/internal/taskrun"
 	"millrace/reconcile/internal/taskrun/layout"
+	"millrace/reconcile/internal/taskrun/plan"
 	"millrace/reconcile/internal/taskrun/pod"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
-func TaskRuns() taskrun.Feature { return taskrun.Feature{Pod: pod.Feature{Add: addToPod}} }
+func TaskRuns() taskrun.Feature {
+	return taskrun.Feature{Pod: pod.Feature{Resize: makeRoom, Add: addToPod}, Plan: plan.Feature{Message: hideInMessage, End: recordMarks}}
+}
 
 const (
 	maskProgramPathInImage = "/mask"
 	maskStateDir           = "/tekton/mask"
 	maskStateVolume        = layout.VolumePrefix + "mask"
-	publicFilesDir         = "/tekton/mask-public"
 	stepMountsDir          = "/tekton/mask-steps"
-	secretCopyPrefix       = "MILLRACE_SECRET_"
-	accountTokenPath       = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a credential
 )
 
-// masksSecrets reports whether the steps' logs are masked. An invalid annotation that validation has not seen turns masking on.
-func masksSecrets(d *pod.Draft) bool {
+// A mode says which tasks are masked.
+type mode int
+
+const (
+	whereNeeded mode = iota
+	always           // a user has asked for it, so the log also says what is not masked
+	never
+)
+
+// modeOf returns the run's mode. An invalid annotation that validation has not seen turns masking on.
+func modeOf(d *pod.Draft) mode {
 	for _, pattern := range d.Config.RequireMaskSecrets {
 		if matches, err := path.Match(pattern, d.Run.Namespace); matches || err != nil {
-			return true
+			return always
 		}
 	}
-	value, set := d.Run.Annotations[crds.AnnotationMaskSecrets]
-	return set && value != "false" || !set && d.Config.MaskSecrets
+	switch value, set := d.Run.Annotations[crds.AnnotationMaskSecrets]; {
+	case !set && d.Config.MaskSecrets == nil:
+		return whereNeeded
+	case set && value != "false", !set && *d.Config.MaskSecrets:
+		return always
+	default:
+		return never
+	}
 }
 
-// addToPod makes every step mask the secrets that its container is given. It gives no step a secret that it did not have.
+// masksSteps reports whether the steps' logs are masked. A task that has no secret needs no masking, unless it will register
+// one, or its log may be copied to its status.
+func masksSteps(d *pod.Draft) bool {
+	if m := modeOf(d); m != whereNeeded {
+		return m == always
+	}
+	return slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return isGivenSecrets(d, c) }) || len(passedSecrets(d.Run)) > 0 ||
+		d.Run.Annotations[crds.AnnotationKeepFailedLog] == "true" || slices.ContainsFunc(d.Spec.Steps, registersSecrets)
+}
+
+func registersSecrets(step crds.Step) bool {
+	const variable = "MILLRACE_MASK"
+	return strings.Contains(step.Script, variable) || strings.Contains(strings.Join(slices.Concat(step.Command, step.Args), " "), variable)
+}
+
+// addToPod makes every step and sidecar mask the secrets that its container is given. It gives none a secret that it did not have.
 func addToPod(d *pod.Draft) (a pod.Addition) {
-	if !masksSecrets(d) {
+	maskSidecars(d, &a)
+	if !masksSteps(d) {
 		return a
 	}
 	state := pod.EmptyDir(maskStateVolume)
 	state.EmptyDir.Medium = corev1.StorageMediumMemory
 	a.Programs = []string{maskProgramPathInImage}
+	passed := passedSecrets(d.Run)
 	for i, c := range d.Steps {
-		args := []string{"filter"}
+		var options []string
 		if i == len(d.Steps)-1 {
-			args = append(args, "-last")
+			options = []string{"-last"}
 		}
-		step, secretArgs := findSecrets(d, c)
-		for _, arg := range append(args, secretArgs...) {
-			step.Flags = append(step.Flags, "-mask", pod.EscapeDollars(arg))
-		}
+		step := filterFor(d, c, passed, options...)
 		step.Volumes = slices.Insert(step.Volumes, 0, state)
 		step.Mounts = append(step.Mounts, corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir})
 		a.Steps = append(a.Steps, step)
+		passed = nil // the first step's filter hands them on
 	}
 	return a
 }
 
-// Scan returns what a trailing container needs to look for the secrets of all steps. That container must run none of the task's code.
-func Scan(d *pod.Draft) (scan pod.StepAddition) {
-	if !masksSecrets(d) {
-		return scan
+// filterFor returns what a container needs to run the filter with these options.
+func filterFor(d *pod.Draft, c corev1.Container, passed []string, options ...string) pod.StepAddition {
+	if modeOf(d) == always {
+		options = append(options, "-explain")
 	}
+	a, secretArgs := findSecrets(d, c, passed)
+	for _, arg := range slices.Concat([]string{"filter"}, options, secretArgs) {
+		a.Flags = append(a.Flags, "-mask", pod.EscapeDollars(arg))
+	}
+	return a
+}
+
+// Scan returns what a trailing container needs to look for the secrets of all steps, whether or not their logs are masked.
+// That container must run none of the task's code.
+func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	var all corev1.Container
 	for _, step := range d.Steps {
 		all.Env, all.EnvFrom = pod.AppendNew(all.Env, step.Env...), pod.AppendNew(all.EnvFrom, step.EnvFrom...)
@@ -81,58 +121,19 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	for i := range all.VolumeMounts {
 		all.VolumeMounts[i].MountPath = path.Join(stepMountsDir, strconv.Itoa(i))
 	}
-	scan, secretArgs := findSecrets(d, all)
-	for _, word := range append([]string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}, secretArgs...) {
+	scan, secretArgs := findSecrets(d, all, passedSecrets(d.Run))
+	command := []string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}
+	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
+		command = append(command, "-only_named")
+	}
+	for _, word := range append(command, secretArgs...) {
 		scan.Flags = append(scan.Flags, "-mask", word)
 	}
-	scan.Mounts = slices.Concat(all.VolumeMounts, scan.Mounts, []corev1.VolumeMount{{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true}})
+	scan.Mounts = slices.Concat(all.VolumeMounts, scan.Mounts)
+	if masksSteps(d) { // for the registered values
+		scan.Mounts = append(scan.Mounts, corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true})
+	}
 	return scan
-}
-
-// findSecrets returns the mask program's arguments for the container's mounts that hold secrets, and what the container needs besides.
-//
-// Only the kubelet knows which files of a projected volume come from which source. If such a volume also has other
-// sources, the container gets a copy with only those, so that the program can tell the files apart.
-func findSecrets(d *pod.Draft, c corev1.Container) (a pod.StepAddition, args []string) {
-	a.Env, a.EnvFrom = copySecretVariables(c)
-	var paths []string
-	for _, mount := range c.VolumeMounts {
-		i := slices.IndexFunc(d.Volumes, func(v corev1.Volume) bool { return v.Name == mount.Name })
-		if i < 0 || !pod.HoldsSecrets(d.Volumes[i]) {
-			continue
-		}
-		dir := validation.InContainer(mount.MountPath)
-		paths = append(paths, dir)
-		public := cmp.Or(d.Volumes[i].Projected.DeepCopy(), &corev1.ProjectedVolumeSource{})
-		public.Sources = slices.DeleteFunc(public.Sources, pod.ProjectsSecret)
-		if len(public.Sources) == 0 {
-			continue
-		}
-		mount.Name, mount.MountPath = maskStateVolume+"-public-"+strconv.Itoa(i), path.Join(publicFilesDir, strconv.Itoa(len(paths)))
-		a.Volumes = pod.AppendNew(a.Volumes, corev1.Volume{Name: mount.Name, VolumeSource: corev1.VolumeSource{Projected: public}})
-		a.Mounts = append(a.Mounts, mount)
-		args = append(args, "-public="+dir+"="+mount.MountPath)
-	}
-	return a, slices.Concat(args, paths, []string{accountTokenPath})
-}
-
-// copySecretVariables repeats each variable that comes from a Secret under a name with secretCopyPrefix. Nothing else shows
-// which variables envFrom has set, and a later entry in env may override the original.
-func copySecretVariables(c corev1.Container) (env []corev1.EnvVar, from []corev1.EnvFromSource) {
-	nextPrefix := func() string { return secretCopyPrefix + strconv.Itoa(len(env)+len(from)+1) + "_" }
-	for _, variable := range c.Env {
-		if variable.ValueFrom != nil && variable.ValueFrom.SecretKeyRef != nil {
-			variable.Name = nextPrefix() + variable.Name
-			env = append(env, variable)
-		}
-	}
-	for _, source := range c.EnvFrom {
-		if source.SecretRef != nil {
-			source.Prefix = nextPrefix() + source.Prefix
-			from = append(from, source)
-		}
-	}
-	return env, from
 }
 
 // Masks reports whether the pod's steps hide their secrets.

@@ -9,38 +9,115 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/base/secretmarks"
 	"millrace/reconcile/internal/taskrun/pod"
 	"millrace/test/util/fixture"
 	"millrace/test/util/require"
 )
 
-func maskedPod(annotation string, byDefault bool) *corev1.Pod {
+// podOf builds the pod of a TaskRun with these annotations and this taskSpec. edit may be nil.
+func podOf(annotations, taskSpec string, edit func(*pod.Input)) *corev1.Pod {
 	run := &crds.TaskRun{}
-	fixture.Check(yaml.UnmarshalStrict([]byte(`{metadata: {name: r}, spec: {taskSpec: {
+	fixture.Check(yaml.UnmarshalStrict([]byte("{metadata: {name: r, annotations: {"+annotations+"}}, spec: {taskSpec: "+taskSpec+"}}"), run))
+	in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{EntrypointImage: "entry", Features: []pod.Feature{TaskRuns().Pod}}}
+	if edit != nil {
+		edit(&in)
+	}
+	return fixture.Must(pod.Build(in)).Pod
+}
+
+const (
+	withSecrets = `{
   volumes: [{name: key, secret: {secretName: key}}, {name: plain, configMap: {name: plain}},
     {name: mixed, projected: {sources: [{configMap: {name: plain}}, {secret: {name: key}}]}}],
   steps: [
     {image: i, command: [c], envFrom: [{configMapRef: {name: plain}}, {secretRef: {name: all}, prefix: P_}],
      env: [{name: A, value: a}, {name: B, valueFrom: {secretKeyRef: {name: one, key: k}}}],
      volumeMounts: [{name: key, mountPath: $key}, {name: plain, mountPath: /plain}, {name: mixed, mountPath: /mixed, subPath: file}]},
-    {image: i, command: [c]}]}}}`), run))
-	if annotation != "" {
-		run.Annotations = map[string]string{crds.AnnotationMaskSecrets: annotation}
+    {image: i, command: [c]}]}`
+	withoutSecrets = `{steps: [{image: i, command: [c, tok-7fQx2mVd], envFrom: [{configMapRef: {name: plain}}]}]}`
+	fromSecret     = `envFrom: [{secretRef: {name: all}}]`
+)
+
+func TestTaskIsMaskedIfItHasASecret(t *testing.T) {
+	flag := func(value bool) func(*pod.Input) { return func(in *pod.Input) { in.Config.MaskSecrets = &value } }
+	login := func(in *pod.Input) {
+		in.Credentials = []pod.Credential{{Secret: "git", Flags: []string{"-basic-git", "git=https://host"}}}
 	}
-	config := pod.Config{EntrypointImage: "entry", MaskSecrets: byDefault, Features: []pod.Feature{TaskRuns().Pod}}
-	return fixture.Must(pod.Build(pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: config})).Pod
+	required := func(in *pod.Input) { in.Config.RequireMaskSecrets = []string{"*"} }
+	csi := func(driver string) string {
+		return `{volumes: [{name: v, csi: {driver: ` + driver + `}}], steps: [{image: i, command: [c], volumeMounts: [{name: v, mountPath: /v}]}]}`
+	}
+	const set = crds.AnnotationMaskSecrets + ": "
+	for _, c := range []struct {
+		name, annotations, task string
+		edit                    func(*pod.Input)
+		want                    bool
+	}{
+		{"a Secret", "", withSecrets, nil, true},
+		{"no Secret", "", withoutSecrets, nil, false},
+		{"a login", "", withoutSecrets, login, true},
+		{"the Secrets Store", "", csi("secrets-store.csi.k8s.io"), nil, true},
+		{"another CSI driver", "", csi("disk.example.com"), nil, false},
+		{"an earlier task's secret", crds.AnnotationSecretMarks + ": '" + secretmarks.Of("tok-7fQx2mVd").String() + "'", withoutSecrets, nil, true},
+		{"a script that registers one", "", `{steps: [{image: i, script: 'get-token | "${MILLRACE_MASK:-cat}"'}]}`, nil, true},
+		{"a kept log", crds.AnnotationKeepFailedLog + `: "true"`, withoutSecrets, nil, true},
+		{"turned on", set + `"true"`, withoutSecrets, flag(false), true},
+		{"turned on for the cluster", "", withoutSecrets, flag(true), true},
+		{"an invalid value", set + `"False"`, withSecrets, flag(false), true},
+		{"turned off", set + `"false"`, withSecrets, flag(true), false},
+		{"turned off for the cluster", "", withSecrets, flag(false), false},
+		{"required", set + `"false"`, withSecrets, required, true},
+	} {
+		p := podOf(c.annotations, c.task, c.edit)
+		if Masks(p) != c.want || strings.Contains(strings.ToLower(string(pod.EncodeJSON(p.Spec))), "mask") != c.want {
+			t.Errorf("%s: masking should be %t in %s", c.name, c.want, pod.EncodeJSON(p.Spec))
+		}
+	}
 }
 
-func TestOnlyFalseTurnsMaskingOff(t *testing.T) {
-	on, off := maskedPod("true", false).Spec, maskedPod("", false).Spec
-	require.Equal(t, maskedPod("", true).Spec, on)
-	require.Equal(t, maskedPod("False", false).Spec, on)
-	require.Equal(t, maskedPod("false", true).Spec, off)
-	require.Equal(t, strings.Contains(strings.ToLower(string(pod.EncodeJSON(off))), "mask"), false)
+func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
+	const masked = "/tekton/bin/entrypoint sidecar -mask filter -mask -alone -mask " + accountTokenPath + " -- "
+	for _, c := range []struct{ name, annotations, sidecar, want string }{
+		{"a command", "", "command: [proxy], args: [-v], " + fromSecret, masked + "proxy -v FallbackToLogsOnError"},
+		{"no Secret", "", "command: [proxy]", "proxy FallbackToLogsOnError"},
+		{"an unknown command", "", "restartPolicy: Always, " + fromSecret, "File"},
+		{"an init system", "", "command: [/sbin/init], " + fromSecret, "/sbin/init File"},
+		{"turned off", crds.AnnotationMaskSecrets + `: "false"`, "command: [proxy], " + fromSecret, "proxy File"},
+	} {
+		p := podOf(c.annotations, `{steps: [{image: i, command: [c]}],
+  sidecars: [{name: s, image: i, terminationMessagePolicy: FallbackToLogsOnError, `+c.sidecar+`}]}`, nil)
+		all := slices.Concat(p.Spec.InitContainers, p.Spec.Containers)
+		sidecar := all[slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == "sidecar-s" })]
+		got := strings.Join(slices.Concat(sidecar.Command, sidecar.Args, []string{string(sidecar.TerminationMessagePolicy)}), " ")
+		if got != c.want || Masks(p) {
+			t.Errorf("%s: got %q, want %q; the steps are masked: %t", c.name, got, c.want, Masks(p))
+		}
+	}
+}
+
+func TestSmallMemoryLimitGetsRoomForTheFilter(t *testing.T) {
+	for _, c := range []struct{ name, resources, limitRange, want string }{
+		{"a small limit", "limits: {memory: 16Mi}, requests: {memory: 8Mi}", "", "8Mi 24Mi"},
+		{"an equal request", "limits: {memory: 16Mi}, requests: {memory: 16Mi}", "", "24Mi 24Mi"},
+		{"a large limit", "limits: {memory: 129Mi}", "", "0 129Mi"},
+		{"no limit", "", "", "0 0"},
+		{"room below the maximum", "limits: {memory: 16Mi}", "{type: Container, max: {memory: 24Mi}}", "0 24Mi"},
+		{"no room below the maximum", "limits: {memory: 17Mi}", "{type: Container, max: {memory: 24Mi}}", "0 17Mi"},
+		{"a maximum for the pod", "limits: {memory: 16Mi}", "{type: Pod, max: {memory: 1Gi}}", "0 16Mi"},
+		{"a ratio", "limits: {memory: 16Mi}", "{type: Container, maxLimitRequestRatio: {memory: 2}}", "0 16Mi"},
+	} {
+		r := podOf("", `{steps: [{image: i, command: [c], computeResources: {`+c.resources+`}, `+fromSecret+`}]}`, func(in *pod.Input) {
+			fixture.Check(yaml.UnmarshalStrict([]byte("[{spec: {limits: ["+c.limitRange+"]}}]"), &in.LimitRanges))
+		}).Spec.Containers[0].Resources
+		if got := r.Requests.Memory().String() + " " + r.Limits.Memory().String(); got != c.want {
+			t.Errorf("%s: got the request and limit %s, want %s", c.name, got, c.want)
+		}
+	}
 }
 
 func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
-	p := maskedPod("true", false)
+	p := podOf("", withSecrets, nil)
 	describe := func(c corev1.Container) (parts []string) {
 		for i, arg := range c.Args {
 			if arg == "-mask" {
@@ -63,7 +140,7 @@ func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
 	}
 	require.Equal(t, describe(p.Spec.Containers[0]), []string{
 		"filter", "-public=/mixed=/tekton/mask-public/2", "/$$key", "/mixed", accountTokenPath,
-		"A", "B", "MILLRACE_SECRET_1_B", "*", "P_*", "MILLRACE_SECRET_2_P_*", `file of [{"configMap":{"name":"plain"}}]`,
+		"A", "B", "MILLRACE_SECRET_1_B..k", "*", "P_*", "MILLRACE_SECRET_2_P_*", `file of [{"configMap":{"name":"plain"}}]`,
 	})
 	require.Equal(t, describe(p.Spec.Containers[1]), []string{"filter", "-last", accountTokenPath})
 	require.Equal(t, p.Spec.InitContainers[0].Command[4:], []string{"/mask", "/tekton/bin/mask"})

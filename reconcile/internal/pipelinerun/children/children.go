@@ -49,6 +49,8 @@ type Feature struct {
 	Inherit func(labels, annotations map[string]string, parent *crds.PipelineRun)
 	// Annotate adds to the annotations of a child that binds these workspaces. An error fails the run.
 	Annotate func(b *Builder, req Request, kind string, annotations map[string]string, workspaces []crds.WorkspacePipelineTaskBinding) error
+	// Finish adds to the metadata of a TaskRun or nested PipelineRun whose spec is final.
+	Finish func(req Request, child *metav1.ObjectMeta, spec any)
 }
 
 // A Request identifies the child to build.
@@ -133,6 +135,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	}
 	variables.SetBindingDefaults(tr.Annotations, b.scope.Run.Annotations, b.scope.BindingDefaults(v, t))
 	tr.Spec, err = variables.Seal(&tr.ObjectMeta, tr.Spec)
+	b.finish(req, &tr.ObjectMeta, &tr.Spec)
 	return tr, err
 }
 
@@ -207,6 +210,7 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 		}
 	}
 	pr.Spec, err = variables.Seal(&pr.ObjectMeta, pr.Spec)
+	b.finish(req, &pr.ObjectMeta, &pr.Spec)
 	return pr, err
 }
 
@@ -282,6 +286,14 @@ func (b *Builder) annotate(req Request, kind string, annotations map[string]stri
 		}
 	}
 	return nil
+}
+
+func (b *Builder) finish(req Request, child *metav1.ObjectMeta, spec any) {
+	for _, f := range b.config.Features {
+		if f.Finish != nil {
+			f.Finish(req, child, spec)
+		}
+	}
 }
 
 // isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.

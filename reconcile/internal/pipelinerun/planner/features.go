@@ -28,7 +28,7 @@ type Feature struct {
 	BeforeTask func(*dag.DAG, *dag.Task, *notes.Set) *failure.Failure
 	// Stop returns what a cancelled or timed-out run must wait for after it has cancelled its children, or "".
 	Stop func(*Planner) string
-	// Revise changes the plan of a Running run.
+	// Revise changes the plan of a run that is Unresolved, Running or CancelledEarly.
 	Revise func(*Planner, Plan) Plan
 }
 

@@ -137,7 +137,7 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	}
 	switch p.State {
 	case Unresolved:
-		return p.WithMetadataPatch(p.StartRun())
+		return p.revised(p.WithMetadataPatch(p.StartRun()))
 	case Running:
 		return p.withCleanup(p.revised(p.advanceRun()))
 	case Done:
@@ -146,7 +146,7 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 	case Pending:
 		return p.StayPending()
 	case CancelledEarly:
-		return p.FailEarly(p.StatusBuilder().Cancelled())
+		return p.revised(p.FailEarly(p.StatusBuilder().Cancelled()))
 	case Broken:
 		return p.failBrokenRun()
 	default:

@@ -15,6 +15,8 @@ type Feature struct {
 	Start func(*Planner, *crds.TaskRunStatus) (Plan, bool)
 	// Report reads the feature's part of a completed pod's messages.
 	Report func(*Planner, *Outcome)
+	// Message changes the message of each new Succeeded condition.
+	Message func(*Planner, string) string
 
 	// The remaining hooks are for features whose containers or pods change the course of an attempt.
 

@@ -116,6 +116,11 @@ func (pl *Planner) planForState() Plan {
 
 // WithCondition returns the status with a new Succeeded condition.
 func (pl *Planner) WithCondition(runStatus crds.TaskRunStatus, condition crds.Condition) crds.TaskRunStatus {
+	for _, f := range pl.Config.Features {
+		if f.Message != nil {
+			condition.Message = f.Message(pl, condition.Message)
+		}
+	}
 	runStatus.Conditions = slices.Clone(runStatus.Conditions)
 	runStatus.Conditions.Set(condition, pl.Clock.Now)
 	if verified := pl.TaskLookup.Condition; verified != nil { // keep Succeeded first in the list, because the tkn CLI reads only the first condition

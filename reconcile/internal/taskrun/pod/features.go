@@ -28,6 +28,8 @@ type Draft struct {
 	Steps      []corev1.Container            // without their arguments
 	Specified  []corev1.ResourceRequirements // of each step, before the defaults of LimitRanges were applied
 	Sidecars   []corev1.ResourceRequirements
+	// SidecarContainers are set after the Resize hooks.
+	SidecarContainers []corev1.Container
 }
 
 // An Addition is what one feature adds to a pod.
@@ -37,6 +39,7 @@ type Addition struct {
 	Init        []corev1.Container   // run before the steps
 	Trailing    []corev1.Container   // run after the steps; list their names in layout.IsTrailing
 	Steps       []StepAddition       // empty, or one for each step
+	Sidecars    []corev1.Container   // if set, they replace Draft.SidecarContainers; only one feature may set them
 	Programs    []string             // the paths in the entrypoint image of the programs that the steps need in crds.PathBin
 	Annotations map[string]string    // an empty value removes the annotation that the pod would inherit from its run
 	Late        *Late
@@ -99,6 +102,7 @@ func merge(additions []Addition) (all Addition) {
 		all.Mounts = append(all.Mounts, a.Mounts...)
 		all.Init = append(all.Init, a.Init...)
 		all.Trailing = append(all.Trailing, a.Trailing...)
+		all.Sidecars = append(all.Sidecars, a.Sidecars...)
 		all.Programs = append(all.Programs, a.Programs...)
 		if len(a.Annotations) > 0 {
 			all.Annotations = pure.Merged(all.Annotations, a.Annotations)

@@ -43,8 +43,9 @@ type Config struct {
 	SkipSidecarReadiness, NoInjectedSidecars, NativeSidecars bool
 	CannotMarkPodReady                                       bool // the controller cannot set the ready annotation
 
-	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext, MaskSecrets bool
+	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
 
+	MaskSecrets        *bool    // nil masks the tasks that have a secret
 	RequireMaskSecrets []string // patterns of namespaces
 
 	ReserveLargestStep, OpenShift bool
@@ -96,6 +97,10 @@ func Build(in Input) (Output, error) {
 		return Output{}, err
 	}
 	draft := b.draft(inputs)
+	var err error
+	if draft.SidecarContainers, err = b.sidecarContainers(inputs); err != nil {
+		return Output{}, failure.PodCreation(b.Run, err)
+	}
 	additions := b.additions(draft)
 	pod, failed := b.assemblePod(inputs, draft, additions)
 	if failed != nil {
@@ -168,11 +173,8 @@ func substituteTemplate(params variables.Set, written crds.PodTemplate) (crds.Po
 // assemblePod merges the draft and the additions into a pod. Every step must already have a command or a script.
 func (b podBuilder) assemblePod(inputs resolvedPodInputs, d *Draft, additions []Addition) (*corev1.Pod, *failure.Error) {
 	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: b.objectMeta(), Spec: b.podSpec(inputs.template)}
-	native, regular, err := b.sidecarContainers(inputs)
-	if err != nil {
-		return nil, failure.PodCreation(b.Run, err)
-	}
 	added, steps := merge(additions), d.Steps
+	native, regular := splitSidecars(d.SidecarContainers, added.Sidecars)
 	added.annotate(pod.Annotations)
 	pod.Spec.Volumes = slices.Concat(d.Volumes, added.Volumes)
 	for i := range steps {

@@ -18,13 +18,13 @@ import (
 
 // sidecarContainers returns the sidecar containers. Regular ones start together and are never restarted.
 // Native ones (KEP-753) are init containers that the kubelet starts in order, restarts and stops.
-func (b podBuilder) sidecarContainers(inputs resolvedPodInputs) (native, regular []corev1.Container, err error) {
+func (b podBuilder) sidecarContainers(inputs resolvedPodInputs) (containers []corev1.Container, err error) {
 	for i, sidecar := range b.Spec.Sidecars {
 		c := sidecarContainer(sidecar, i)
 		c.Resources = inputs.sidecarResources[i]
 		name := fmt.Sprintf("sidecar %q", strings.TrimPrefix(c.Name, layout.SidecarPrefix))
 		if c.VolumeMounts, err = sidecarMounts(sidecar, name, inputs.workspaces.Mounts(b.Spec, sidecar.Workspaces)); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		if sidecar.Script != "" {
 			b.wrapSidecarScript(&c, sidecar, i)
@@ -37,12 +37,25 @@ func (b podBuilder) sidecarContainers(inputs resolvedPodInputs) (native, regular
 		}
 		if b.runsAsNativeSidecar(sidecar) {
 			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+		}
+		containers = append(containers, c)
+	}
+	return containers, nil
+}
+
+// splitSidecars separates the native sidecars from the others. It uses a feature's replacements, if there are any.
+func splitSidecars(containers, replacements []corev1.Container) (native, regular []corev1.Container) {
+	if replacements != nil {
+		containers = replacements
+	}
+	for _, c := range containers {
+		if c.RestartPolicy != nil {
 			native = append(native, c)
 		} else {
 			regular = append(regular, c)
 		}
 	}
-	return native, regular, nil
+	return native, regular
 }
 
 func (b podBuilder) runsAsNativeSidecar(s crds.Sidecar) bool {

@@ -146,6 +146,9 @@ func DownwardAPIFiles(volume corev1.Volume) []corev1.DownwardAPIVolumeFile {
 
 // HoldsSecrets reports whether a volume has a Secret, a token or a private key.
 func HoldsSecrets(v corev1.Volume) bool {
+	if v.CSI != nil { // the drivers of the Secrets Store and of OpenShift's shared Secrets
+		return v.CSI.Driver == "secrets-store.csi.k8s.io" || v.CSI.VolumeAttributes["sharedSecret"] != ""
+	}
 	return v.Secret != nil || v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, ProjectsSecret)
 }
 

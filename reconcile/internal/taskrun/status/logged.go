@@ -2,8 +2,11 @@ package status
 
 import (
 	"bytes"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/internal/base/logcipher"
 )
 
 // A step prints its termination message to its log if only the working directory initializers
@@ -13,12 +16,17 @@ const (
 	loggedMessagePrefix = "entrypoint: termination message: "
 )
 
+// isInLog reports whether a termination message is the placeholder. A key may follow it; see package logcipher.
+func isInLog(message string) bool {
+	return message == messageInLog || strings.HasPrefix(message, messageInLog+" ")
+}
+
 // LoggedMessages returns the terminated state of each step that wrote its termination message to its log, by
 // container name. The returned pointers refer to pod.Status.
 func LoggedMessages(pod *corev1.Pod) map[string]*corev1.ContainerStateTerminated {
 	states := map[string]*corev1.ContainerStateTerminated{}
 	for _, status := range stepStatuses(pod) {
-		if terminated := status.State.Terminated; terminated != nil && terminated.Message == messageInLog {
+		if terminated := status.State.Terminated; terminated != nil && isInLog(terminated.Message) {
 			states[status.Name] = terminated
 		}
 	}
@@ -30,12 +38,16 @@ func LoggedMessages(pod *corev1.Pod) map[string]*corev1.ContainerStateTerminated
 func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
 	if i := bytes.LastIndex(log, []byte(loggedMessagePrefix)); i >= 0 {
 		message, _, _ := bytes.Cut(log[i+len(loggedMessagePrefix):], []byte("\n"))
-		state.Message = string(message)
+		if key, encrypted := strings.CutPrefix(state.Message, messageInLog+" "); !encrypted {
+			state.Message = string(message)
+		} else if plain, err := logcipher.Decrypt(string(message), key); err == nil {
+			state.Message = plain
+		}
 	}
 }
 
 // messageWasRestored reports whether RestoreMessage has replaced the placeholder messageInLog since the state was recorded.
 // If so, the recorded state is out of date: it lacks the command's exit code and start time.
 func messageWasRestored(recorded, current *corev1.ContainerStateTerminated) bool {
-	return recorded.Message == messageInLog && current != nil && current.Message != messageInLog
+	return isInLog(recorded.Message) && current != nil && !isInLog(current.Message)
 }

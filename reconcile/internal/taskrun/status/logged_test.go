@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/internal/base/logcipher"
 )
 
 // An oversized termination message is read from the log only when the pod completes, so it must update the stored step state.
@@ -19,5 +21,16 @@ func TestTerminationMessageReadFromTheLogUpdatesTheStepState(t *testing.T) {
 	RestoreMessage(LoggedMessages(pod)["step-a"], []byte(loggedMessagePrefix+`[{"key":"ExitCode","value":"3","type":3}]`))
 	if got := stepStates(pod, stored)[0]; got.Terminated.ExitCode != 3 || got.TerminationReason != "Continued" || got.Terminated.Message != "" {
 		t.Errorf("got %s, %+v; want Continued with exit code 3", got.TerminationReason, got.Terminated)
+	}
+}
+
+func TestEncryptedTerminationMessageIsRestoredWithItsKey(t *testing.T) {
+	const message = `[{"key":"token","value":"tok-7fQx2mVd","type":1}]`
+	encrypted, key := logcipher.Encrypt(message)
+	for log, want := range map[string]string{encrypted: message, "damaged": messageInLog + " " + key} {
+		state := &corev1.ContainerStateTerminated{Message: messageInLog + " " + key}
+		if RestoreMessage(state, []byte(loggedMessagePrefix+log+"\n")); state.Message != want {
+			t.Errorf("got %q, want %q", state.Message, want)
+		}
 	}
 }

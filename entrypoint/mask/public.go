@@ -1,0 +1,73 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+)
+
+// A publicFinder recognizes the parts of a Secret that are known not to be secret. Masking them would make logs unreadable, because
+// tools print them for other reasons. A value must have both the name and the form of such a part.
+type publicFinder struct {
+	nameKey, hostKey, urlKey   *regexp.Regexp
+	words, host, url           *regexp.Regexp
+	structure, field, sshEntry *regexp.Regexp
+}
+
+// words matches a name that a person has chosen, such as ci-bot2.
+const words = `([A-Z]?[a-z]{0,15}\d{0,2}([-_.@+$]|$))+`
+
+func newPublicFinder() publicFinder {
+	return publicFinder{
+		nameKey: regexp.MustCompile(`(?i)(user|name|email|namespace|region|cluster|context|kind|type|version|helper)$`),
+		hostKey: regexp.MustCompile(`(?i)(host|hostname|server|registry|domain)$`),
+		urlKey:  regexp.MustCompile(`(?i)(url|uri|endpoint)$`),
+		words:   regexp.MustCompile(`^` + words + `$`),
+		host:    regexp.MustCompile(`^([a-z]+://)?([a-z-]+|[a-z0-9-]+(\.[a-z0-9-]+)+)(:\d{1,5})?(/[a-z-]*\d?)*$`),
+		url:     regexp.MustCompile(`^[a-z]+://[a-z-]+(\.[a-z-]+)*(:\d{1,5})?/?$`), // a webhook's path or generated host name is its password
+
+		structure: regexp.MustCompile(`^(- )?["'\[<]?/?[A-Za-z][A-Za-z_.-]{0,40}(["']?:( *[{\[|>][-\]}]?,?)?|[\]>])$`), // a key, a section or a tag
+		field:     regexp.MustCompile(`^(?:- |export )?["']?([\w.-]+)["']? *[:=] *["']?([^"']+?)["']?,?$`),
+		sshEntry:  regexp.MustCompile(`^(\S+ ){0,2}(ssh-rsa|ssh-ed25519|ecdsa-sha2-\w+) AAAA[\w+/=]+( \S+)?$|^# \S+ SSH-2\.0-`), // as in known_hosts
+	}
+}
+
+// isPublicValue reports whether text is a user, a host or a similar name, and key says so.
+func (f publicFinder) isPublicValue(key, text string) bool {
+	return f.nameKey.MatchString(key) && f.words.MatchString(text) ||
+		f.hostKey.MatchString(key) && f.host.MatchString(text) ||
+		f.urlKey.MatchString(key) && f.url.MatchString(text)
+}
+
+// secretLines returns the lines of value that can be masked, without certificates, public keys and the structure of a configuration file.
+// hasPublic reports whether it has left out any of those.
+func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool) {
+	all := strings.FieldsFunc(strings.Trim(value, whitespace), func(r rune) bool { return r == '\n' || r == '\r' })
+	inPublicBlock := false
+	for _, line := range all {
+		line = strings.Trim(line, whitespace)
+		isArmor := strings.HasPrefix(line, "-----")
+		public := isArmor && (strings.HasSuffix(line, " CERTIFICATE-----") || strings.HasSuffix(line, " PUBLIC KEY-----"))
+		if isArmor {
+			inPublicBlock = public && strings.HasPrefix(line, "-----BEGIN ")
+		}
+		if public || inPublicBlock && !strings.ContainsAny(line, " :-_") || f.isPublicLine(line, len(all) > 1) {
+			hasPublic = true
+		} else if isMaskable(line) {
+			lines = append(lines, line)
+		}
+	}
+	return lines, hasPublic
+}
+
+// isPublicLine takes a line for part of a file's structure only if inFile is set, because a password can have any form.
+func (f publicFinder) isPublicLine(line string, inFile bool) bool {
+	if (strings.Contains(line, " AAAA") || strings.Contains(line, " SSH-")) && f.sshEntry.MatchString(line) {
+		return true
+	}
+	const maxBytes = 200 // spares the expressions from the lines of a key
+	if !inFile || len(line) > maxBytes || !strings.ContainsAny(strings.TrimRight(line, "="), ":=[<") {
+		return false
+	}
+	match := f.field.FindStringSubmatch(line)
+	return match != nil && f.isPublicValue(match[1], match[2]) || f.structure.MatchString(line)
+}

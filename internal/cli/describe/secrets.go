@@ -1,0 +1,48 @@
+package describe
+
+import (
+	"slices"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/base/secretmarks"
+)
+
+// secretsOf returns the marks of the secrets that tasks have passed on in results.
+func secretsOf(snap *snapshot) secretmarks.Set {
+	var all []string
+	for _, run := range append(slices.Clip(snap.pipelineRuns), snap.pipelineRun) {
+		if run != nil {
+			all = append(all, run.Annotations[crds.AnnotationSecretMarks], run.Status.Annotations[crds.AnnotationSecretMarks])
+		}
+	}
+	for _, run := range append(slices.Clip(snap.taskRuns), snap.taskRun) {
+		if run != nil {
+			all = append(all, run.Annotations[crds.AnnotationSecretMarks], run.Status.Annotations[crds.AnnotationSecretMarks])
+		}
+	}
+	return secretmarks.Parse(all...)
+}
+
+// hideSecrets hides them in each text of the tree that can quote a result. The results themselves keep their values for -o json.
+func (t *Task) hideSecrets(secrets secretmarks.Set) {
+	t.Name, t.DisplayName, t.Message, t.Detail = secrets.Hide(t.Name), secrets.Hide(t.DisplayName), secrets.Hide(t.Message), secrets.Hide(t.Detail)
+	t.When = slices.Clone(t.When)
+	for i, when := range t.When {
+		t.When[i].Input, t.When[i].CEL, t.When[i].Values = secrets.Hide(when.Input), secrets.Hide(when.CEL), pure.Map(when.Values, secrets.Hide)
+	}
+	for name, value := range t.Matrix {
+		t.Matrix[name] = secrets.Hide(value)
+	}
+	for _, child := range t.Tasks {
+		child.hideSecrets(secrets)
+	}
+}
+
+func withoutSecrets(value crds.ParamValue, secrets secretmarks.Set) crds.ParamValue {
+	value.StringVal, value.ArrayVal, value.ObjectVal = secrets.Hide(value.StringVal), pure.Map(value.ArrayVal, secrets.Hide), pure.Merged(value.ObjectVal, nil)
+	for key, text := range value.ObjectVal {
+		value.ObjectVal[key] = secrets.Hide(text)
+	}
+	return value
+}

@@ -1,0 +1,120 @@
+package masking
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/notes"
+	"millrace/internal/base/pure"
+	"millrace/internal/base/secretmarks"
+	"millrace/reconcile/internal/pipelinerun"
+	"millrace/reconcile/internal/pipelinerun/children"
+	"millrace/reconcile/internal/pipelinerun/dag"
+	"millrace/reconcile/internal/pipelinerun/failure"
+	"millrace/reconcile/internal/pipelinerun/planner"
+	"millrace/reconcile/internal/pipelinerun/runstatus"
+	"millrace/reconcile/internal/taskrun/plan"
+	"millrace/reconcile/internal/taskrun/status"
+)
+
+// This file moves the marks of the secrets in results from run to run; see package secretmarks. A run's annotation has the marks for its
+// spec, and its status annotation has those for its status.
+
+// marksResult names a pseudo-result of a child, which holds its marks. A rerun reuses it with the other results. No variable can refer to it.
+const marksResult = "(secrets)"
+
+// PipelineRuns attaches the feature to the PipelineRun reconciler.
+func PipelineRuns() pipelinerun.Feature {
+	return pipelinerun.Feature{
+		Results: addMarksResult, Plan: planner.Feature{BeforeTask: noteMarks}, Children: children.Feature{Finish: markChild}, Report: markAndHide,
+	}
+}
+
+func hideInMessage(pl *plan.Planner, message string) string {
+	return secretmarks.Parse(pl.Run.Annotations[crds.AnnotationSecretMarks]).Hide(message)
+}
+
+// recordMarks stores the marks of the secrets in the results of a TaskRun's attempts.
+func recordMarks(pl *plan.Planner, out *plan.Outcome) {
+	all := []string{pl.Run.Annotations[crds.AnnotationSecretMarks], out.Status.Annotations[crds.AnnotationSecretMarks]}
+	if pl.OwnsPod() {
+		for _, report := range status.SecretReports(pl.Pod) {
+			all = append(all, report.Marks)
+			if report.Marks == "" { // the step could not say which text is secret
+				all = append(all, secretmarks.Of(valuesOf(report.Results, out.Status.Results)...).String())
+			}
+		}
+	}
+	marks := secretmarks.Parse(all...).In([]any{out.Status.Results, out.Status.Steps, out.Status.Artifacts})
+	if len(marks) > 0 {
+		out.Status.Annotations = pure.Merged(out.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})
+	}
+}
+
+// valuesOf returns the texts of a step's results, and the elements of those that are JSON. A step reports none if the results sidecar does that.
+func valuesOf(reported []string, ofTask []crds.TaskRunResult) (values []string) {
+	if len(reported) == 0 {
+		return secretmarks.Strings(pure.Map(ofTask, func(r crds.TaskRunResult) crds.ParamValue { return r.Value }))
+	}
+	for _, text := range reported {
+		values = append(append(values, text), secretmarks.Strings(json.RawMessage(text))...)
+	}
+	return values
+}
+
+func addMarksResult(_ context.Context, _ *pipelinerun.Pass, child metav1.Object, results []crds.TaskRunResult) ([]crds.TaskRunResult, error) {
+	var marks string
+	switch run := child.(type) {
+	case *crds.TaskRun:
+		marks = run.Status.Annotations[crds.AnnotationSecretMarks]
+	case *crds.PipelineRun:
+		marks = run.Status.Annotations[crds.AnnotationSecretMarks]
+	}
+	if marks == "" {
+		return results, nil
+	}
+	return append(slices.Clip(results), crds.TaskRunResult{Name: marksResult, Value: crds.NewString(marks)}), nil
+}
+
+// knownMarks returns the marks of the run's own params, and of the results that it has read. It has read every result that it uses.
+func knownMarks(run *crds.PipelineRun, d *dag.DAG) secretmarks.Set {
+	all := []string{run.Annotations[crds.AnnotationSecretMarks], run.Status.Annotations[crds.AnnotationSecretMarks]}
+	if d != nil {
+		for results := range maps.Values(d.Results) {
+			if i := slices.IndexFunc(results, func(r crds.TaskRunResult) bool { return r.Name == marksResult }); i >= 0 {
+				all = append(all, results[i].Value.StringVal)
+			}
+		}
+	}
+	return secretmarks.Parse(all...)
+}
+
+func noteMarks(d *dag.DAG, t *dag.Task, all *notes.Set) *failure.Failure {
+	if len(t.Refs) == 0 && d.Scope.Run.Annotations[crds.AnnotationSecretMarks] == "" { // no result can reach the task
+		return nil
+	}
+	if marks := knownMarks(d.Scope.Run, d); len(marks) > 0 {
+		all.Put(marks)
+	}
+	return nil
+}
+
+func markChild(req children.Request, child *metav1.ObjectMeta, spec any) {
+	if marks := notes.Get[secretmarks.Set](req.Notes).In(spec); len(marks) > 0 {
+		metav1.SetMetaDataAnnotation(child, crds.AnnotationSecretMarks, marks.String())
+	}
+}
+
+// markAndHide hides secrets in a PipelineRun's message. Its results, when expressions and display names keep their values, as in Tekton.
+func markAndHide(b *runstatus.Builder, r *runstatus.Report) {
+	known := knownMarks(b.Run, b.DAG)
+	r.Condition.Message = known.Hide(r.Condition.Message)
+	if marks := known.In(r.Status); len(marks) > 0 {
+		r.Status.Annotations = pure.Merged(r.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})
+	}
+}

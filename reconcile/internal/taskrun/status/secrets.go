@@ -1,0 +1,38 @@
+package status
+
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// A SecretReport says that a step's results may contain a secret.
+type SecretReport struct {
+	Marks   string   // identify the secrets; empty if the step could not check its results, or its message had no room
+	Results []string // the values in the step's termination message
+}
+
+// SecretReports returns a report for each step that has signalled a secret with a decimal comma. See the entrypoint's protocol.
+func SecretReports(pod *corev1.Pod) (reports []SecretReport) {
+	for _, step := range stepStatuses(pod) {
+		if step.State.Terminated == nil {
+			continue
+		}
+		entries, _ := parseTerminationMessage(step.State.Terminated.Message) // a step without a valid message has no results
+		report, signalled := SecretReport{}, false
+		for _, e := range entries {
+			switch {
+			case e.Type != entryTypeInternal:
+				report.Results = append(report.Results, e.Value)
+			case e.Key == "Secrets":
+				report.Marks = e.Value
+			case e.Key == "StartedAt":
+				signalled = strings.Contains(e.Value, ",")
+			}
+		}
+		if signalled {
+			reports = append(reports, report)
+		}
+	}
+	return reports
+}
