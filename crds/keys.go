@@ -286,11 +286,10 @@ const (
 	LabelTemporary = "millrace.dev/temporary" // on a PVC that a later "millrace run" may delete
 	// LabelUpload identifies the upload of one command. It is on the run, on its children and reruns, and on the PVCs that hold the
 	// files. A later upload from the same machine has a greater value. See UploadReplaced.
-	LabelUpload      = "millrace.dev/upload"
-	LabelUploadCache = "millrace.dev/upload-cache" // on a PVC that holds a directory of --cache
+	LabelUpload = "millrace.dev/upload"
 )
 
-// AnnotationUploadRecord says which later uploads of "millrace run" can reuse a PVC, as JSON. A PVC without it is never reused.
+// AnnotationUploadRecord says which later uploads of "millrace run" can reuse or delete a PVC, as JSON. A PVC without it is never reused.
 const AnnotationUploadRecord = "millrace.dev/upload-record"
 
 // Package concurrency writes and reads these keys on runs.

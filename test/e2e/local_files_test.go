@@ -17,6 +17,7 @@ func TestLocalFiles(t *testing.T) {
 	for name, test := range map[string]func(space, string){
 		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
 		"Reuse": space.laterRunsSendOnlyTheChange, "Evidence": space.stepsReportWhetherTheySawTheEdit,
+		"Checkouts": space.uploadLeavesAnotherCheckoutsOutputs,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -44,6 +45,18 @@ func (s space) downloadKeepsWhatExistsOnlyLocally(cli string) {
 	shell.run(`cp ../run.yaml .; sed 's/name: files/name: old/' run.yaml >.millrace-backup/old.yaml
 		millrace run -f . -w source=. --dry-run`) // -f . must ignore old.yaml, because that file is in .millrace-backup
 	s.expectOutput(s.expectExit(shell.command("cat ci.log"), 0), strings.ReplaceAll(out, s.ns, "NS"))
+}
+
+func (s space) uploadLeavesAnotherCheckoutsOutputs(cli string) {
+	dir, release := s.project(cli, sourceTask("echo built >output"), "git init -q; touch a")
+	_, lint := s.project(cli, sourceTask("true"), "git init -q; touch a")
+	s.expectExit(release("-w", "source=./src"), 0)
+	run := s.field("taskruns", "{.items[?(@.metadata.annotations.millrace\\.dev/local-source)].metadata.name}")
+	s.expectExit(lint("-w", "source=./src"), 0)
+	s.cliOutput(cli, 0, "download", "taskrun/"+run, "source:output="+dir+"/out")
+	if got, err := os.ReadFile(dir + "/out/output"); string(got) != "built\n" {
+		s.t.Errorf("the output has %q (%v)", got, err)
+	}
 }
 
 // The step runs as a user who is not root. It leaves a read-only directory, and a changed file with its old size and time.

@@ -22,8 +22,8 @@ import (
 const (
 	// keptFailures is how many failed runs per generateName keep their PVCs, so that "millrace rerun --failed" can reuse the uploaded files.
 	keptFailures = 2
-	// checkoutIdleLimit is how long a checkout counts as in use after its latest upload.
-	checkoutIdleLimit = 7 * 24 * time.Hour
+	// unattributedLifetime is how long a PVC whose checkout is unknown stays after its last run has completed.
+	unattributedLifetime = 7 * 24 * time.Hour
 )
 
 // A claimUser is a TaskRun or PipelineRun, reduced to the fields that show whether it still needs a PVC.
@@ -112,34 +112,29 @@ func sortClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser) {
 	})
 }
 
-// expiredClaims returns the PVCs that may be deleted because every run that uses them has completed. Among runs with the same generateName,
-// the most recent failed ones keep their PVCs. A checkout that is in use counts its failures separately, and only its own uploads
-// replace its latest cache. isOwn reports whether a sourceKey belongs to this command.
+// expiredClaims returns the PVCs that this command may delete. Every run that uses such a PVC has completed, and the PVC holds an earlier
+// upload of one of this command's directories, or its run asks for cleanup, or it is old and does not record its checkout. Among runs with the
+// same generateName and directory, the most recent failed ones keep their PVCs. isOwn reports whether a sourceKey belongs to this command.
 func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, isOwn func(key string) bool, now time.Time) []*metav1.PartialObjectMetadata {
 	var expired []*metav1.PartialObjectMetadata
 	sortClaims(claims, runs)
 	failures := map[string][]types.UID{} // the failed runs that keep their PVCs, by group
-	inUse := map[string]bool{}           // by sourceKey
 	unfinished := func(run *claimUser) bool { return run.Status.CompletionTime == nil }
 	for _, claim := range claims {
 		owner := ownerOf(claim, runs)
 		users := slices.DeleteFunc(slices.Clone(runs), func(run *claimUser) bool { return !run.uses(claim.Name) })
-		if owner == nil {
-			continue
-		}
-		key, group := recordOf(claim).Key, owner.GenerateName
-		isLatest := key != "" && !inUse[key] && now.Sub(owner.CreationTimestamp.Time) < checkoutIdleLimit
-		if inUse[key] = inUse[key] || isLatest; inUse[key] {
-			group += key
-		}
-		if unfinished(owner) || len(users) == 0 || slices.ContainsFunc(users, unfinished) {
+		if owner == nil || unfinished(owner) || len(users) == 0 || slices.ContainsFunc(users, unfinished) {
 			continue
 		}
 		last := slices.MaxFunc(users, func(a, b *claimUser) int {
 			return cmp.Or(a.Status.CompletionTime.Compare(b.Status.CompletionTime.Time), cmp.Compare(a.Labels[crds.LabelUpload], b.Labels[crds.LabelUpload]))
 		})
 		outcome, _ := last.Status.Conditions.Get(crds.ConditionSucceeded)
+		key := recordOf(claim).uploader()
+		replaceable := key != "" && isOwn(key) || key == "" && now.Sub(last.Status.CompletionTime.Time) >= unattributedLifetime
+		group := owner.GenerateName + key
 		switch cleanup, kept := owner.Annotations[crds.AnnotationAutoCleanupPVC], failures[group]; {
+		case !replaceable && cleanup != "true":
 		case crds.UploadReplaced(owner, claim): // a later run took the PVC over, but did not start with it
 			expired = append(expired, claim)
 		case cleanup == "false", slices.Contains(kept, owner.UID):
@@ -147,7 +142,6 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, is
 		case cleanup != "true" && outcome.Status != corev1.ConditionTrue && owner.Labels[crds.LabelUploading] == "" && len(kept) < keptFailures &&
 			claim.Labels[crds.LabelTemporary] != superseded:
 			failures[group] = append(kept, owner.UID)
-		case cleanup != "true" && isLatest && !isOwn(key) && claim.Labels[crds.LabelUploadCache] != "":
 		default:
 			expired = append(expired, claim)
 		}

@@ -32,15 +32,17 @@ func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 		"True,download True" + sixRunning: "1 0",
 		"True Unknown,rerun":              "",
 		"False True,rerun":                "0",
-		// Guarantee 4: the options name a checkout, and say whether its run had --cache.
-		"True,theirs+cache True,mine+cache":             "1",
-		"True,theirs+cache True,theirs+cache":           "0",
-		"True,theirs":                                   "0",
-		"False,theirs False,mine False,mine False,mine": "1",
-		"False,theirs False,theirs False,theirs":        "0",
-		"True,idle+cache":                               "0",
-		"False,idle False False":                        "0",
-		"True False,rerun":                              "",
+		"True False,rerun":                "",
+		// Guarantee 4: a PVC is from this checkout unless its option says otherwise.
+		"True,theirs True":                   "1",
+		"True,theirs+old":                    "",
+		"True,theirs True,theirs":            "",
+		"False,theirs False False False":     "1",
+		"True,theirs+cleanup":                "0",
+		"True,pending":                       "0",
+		"True,unknown":                       "",
+		"True,unknown+old":                   "0",
+		"False,unknown+old True,unknown+old": "1",
 	} {
 		var claims []*metav1.PartialObjectMetadata
 		var runs []*claimUser
@@ -58,15 +60,19 @@ func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 				run.Status.CompletionTime = &at
 			}
 			run.CreationTimestamp = at
-			if name, cached := strings.CutSuffix(option, "+cache"); cached {
-				option, claim.Labels = name, map[string]string{crds.LabelUploadCache: "true"}
+			record := `{"source":"mine"}`
+			switch checkout, rest, _ := strings.Cut(option, "+"); checkout {
+			case "theirs":
+				option, record = rest, `{"source":"theirs"}`
+			case "pending":
+				option, record = rest, `{"pending":"mine"}`
+			case "unknown":
+				option, record = rest, ""
 			}
+			claim.Annotations = map[string]string{crds.AnnotationUploadRecord: record}
 			switch option {
-			case "idle":
-				run.CreationTimestamp.Time = now.Add(-checkoutIdleLimit)
-				fallthrough
-			case "mine", "theirs":
-				claim.Annotations = map[string]string{crds.AnnotationUploadRecord: `{"source":"` + option + `"}`}
+			case "old":
+				run.Status.CompletionTime = &metav1.Time{Time: now.Add(-unattributedLifetime)}
 			case "other":
 				run.GenerateName = "other-"
 			case "cleanup", "keep":

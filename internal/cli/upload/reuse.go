@@ -39,12 +39,17 @@ import (
 
 // A record is the value of a PVC's crds.AnnotationUploadRecord.
 type record struct {
+	// Pending holds the sourceKey from the PVC's creation. Key replaces it once the helper has found that the PVC can be reused.
+	Pending  string        `json:"pending,omitempty"`
 	Key      string        `json:"source"`   // see sourceKey
 	Template string        `json:"template"` // a hash of the volumeClaimTemplate
 	Blank    uploads.Blank `json:"blank"`
 	// Skip is the number of later uploads that attempt no takeover, because a step has left files that the helper's user cannot remove.
 	Skip int `json:"skip,omitempty"`
 }
+
+// uploader returns the sourceKey of the upload that a PVC holds, or "" if that is unknown.
+func (r record) uploader() string { return cmp.Or(r.Key, r.Pending) }
 
 // recordOf returns the zero value if a PVC has no valid record.
 func recordOf(claim *metav1.PartialObjectMetadata) (r record) {

@@ -2,6 +2,7 @@ package upload
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,8 +26,8 @@ import (
 	"millrace/reconcile/call"
 )
 
-// This file creates and deletes the PVCs of a run. A PVC is kept after its run completes, so that a rerun can use it. A later upload deletes or reuses it.
-// Deletion is best effort: if the user lacks the RBAC permissions, each PVC stays until its run is deleted.
+// This file creates and deletes the PVCs of a run. A PVC is kept after its run completes, so that a rerun can use it. A later upload of the same directory
+// deletes or reuses it. Deletion is best effort: if the user lacks the RBAC permissions, each PVC stays until its run is deleted.
 
 const (
 
@@ -87,8 +88,8 @@ func (v *Volumes) Bind(ctx context.Context, run metav1.Object, registry crds.Reg
 			source := &v.sources[i]
 			source.reuse = reuse{claim: claim, record: record{Key: sourceKey(source), Template: digest(template)}}
 			claim.Labels = labels.Merge(claim.Labels, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload]})
-			if len(source.Caches) > 0 {
-				claim.Labels[crds.LabelUploadCache] = "true"
+			if text, err := json.Marshal(record{Pending: source.Key}); err == nil {
+				claim.Annotations = labels.Merge(claim.Annotations, labels.Set{crds.AnnotationUploadRecord: string(text)})
 			}
 		}
 		v.setClaim(run, b.Name, claim.Name)
