@@ -16,7 +16,7 @@ func TestBadFlagsNameTheFix(t *testing.T) {
 	for flag, want := range map[string]string{
 		"-w a=./missing":       "-w a=./missing: stat ./missing: no such file or directory; name an existing directory",
 		"-w a=./file":          "-w a=./file: ./file is not a directory; name the directory that holds it",
-		"-w a=.,subPath=x":     `-w a=.,subPath=x: unknown option "subPath"; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true]`,
+		"-w a=.,subPath=x":     `-w a=.,subPath=x: unknown option "subPath"; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true]`,
 		"-w a=.,size=big":      "-w a=.,size=big: specify a size such as size=5Gi",
 		"-w a=.,into=../x":     "-w a=.,into=../x: into must be a relative path inside the workspace",
 		"-w a=.":               `-w a: TaskRun "r" has no such workspace; use own, temp`,
@@ -52,9 +52,12 @@ func TestSecretErrorsNameTheFixButNotTheValue(t *testing.T) {
 	}
 }
 
-func TestSecretFileThatIsAlsoUploadedCausesAWarning(t *testing.T) {
+func TestSecretFileIsUploadedOnlyOnPurpose(t *testing.T) {
 	p := newTestProject(t, map[string]string{"file": flagsRun, ".gitignore": "ignored", "ignored": "a", "exposed": "b"})
-	got := p.dryRun(0, "-f", "file", "-w", "temp=.", "--secret", "gh/token=file:ignored", "--secret", "gh/id=file:exposed")
-	require.Contains(t, got, "warning: exposed holds a secret, but is also uploaded for every task to read; add it to .gitignore")
+	flags := []string{"-f", "file", "--secret", "gh/token=file:ignored", "--secret", "gh/id=file:exposed", "-w"}
+	got := p.dryRun(2, append(flags, "temp=.")...)
+	require.Contains(t, got, "exposed holds a secret, but would also be uploaded for every task to read; "+
+		"add it to .gitignore, or pass -w temp=.,credentials=true")
 	requireAbsent(t, got, "ignored")
+	p.dryRun(0, append(flags, "temp=.,credentials=true")...)
 }

@@ -209,7 +209,7 @@ func TestSavedFlagsNeedApprovalToReachOutsideTheProject(t *testing.T) {
 		"secret: api/key=env:TOKEN", "secret: api/key=file:dir/file", "context: production", "filename: ..",
 		"workspace: source=..", "workspace: source=" + outside,
 		"workspace: source=./link,size=1Gi", "workspace: source=./dir,into=a", "workspace: source=./.git", "runs: {p: {out: source:a=link/new/dir}}",
-		"out: source:a=broken", "out: source:a=dir/../../a",
+		"out: source:a=broken", "out: source:a=dir/../../a", "workspace: source=./dir,credentials=true",
 	} {
 		p.write(".millrace.yaml", text)
 		require.Contains(t, p.dryRun(exitUsage, "--save"), "if you accept them, add --trust once:\n  --")

@@ -110,6 +110,7 @@ func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.O
 		return err
 	}
 	defer m.close()
+	m.from = o.Path
 	extracted, err := d.receive(ctx, c, o, m)
 	if _, inPod := errors.AsType[cluster.PodError](err); inPod && strings.Contains(err.Error(), "no such file") {
 		return fmt.Errorf("%w; check that a step wrote this path, which is relative to the workspace", err)

@@ -79,6 +79,7 @@ type merge struct {
 	backup    *backup
 	gitDirs   gitDirs
 	buffer    []byte
+	from      string // the path in the workspace that is downloaded
 
 	protected, replaced, conflicts, credentials []string
 }
@@ -191,6 +192,10 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 	if sameContent(base, remote) && mergeMode(base, base, remote) == base.Mode {
 		return nil
 	}
+	if credentialFile.MatchString(path.Join(m.from, name)) && !credentialFile.MatchString(m.from) && !sameContent(local, remote) {
+		m.credentials = append(m.credentials, name)
+		return nil
+	}
 	if mode := mergeMode(base, local, remote); mode != remote.Mode {
 		if err := os.Chmod(received, mode); err != nil {
 			return err
@@ -213,9 +218,7 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 		err = m.replace(name, local, func() error { return move(received, file, renameIfAbsent) })
 	}
 	if err == nil {
-		if m.downloaded[file] = remote; base == nil && credentialFile.MatchString(name) {
-			m.credentials = append(m.credentials, name)
-		}
+		m.downloaded[file] = remote
 	}
 	if local != nil && local.Mode.IsRegular() {
 		m.moved[local.Sum] = true
@@ -309,8 +312,8 @@ func (m *merge) report() string {
 			"the run's version is in %s\n", terminal.Summarize(m.conflicts), filepath.Join(kept, "downloaded"))
 	}
 	if len(m.credentials) > 0 {
-		fmt.Fprintf(&lines, "millrace: warning: %s may hold the ServiceAccount's credentials, so do not commit it; "+
-			"keep the steps' HOME outside the workspace\n", terminal.Summarize(m.credentials))
+		fmt.Fprintf(&lines, "Left out %s, which may hold the ServiceAccount's credentials; to download such a file, name it as the path\n",
+			terminal.Summarize(m.credentials))
 	}
 	return lines.String()
 }

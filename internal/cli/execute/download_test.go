@@ -131,11 +131,11 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 			before: "w .gitignore .env; w .env MINE; chmod 600 .env", steps: "w .env CI",
 			want: ".env=CI(600) .gitignore=.env B/replaced/.env=MINE(600)", printed: replaced(".env", ""),
 		},
-		"a login from a step's HOME is named": {
-			before: "w .ssh/id_test 1", steps: "w .git-credentials 2; w .ssh/id_test 2", want: ".git-credentials=2 B/replaced/.ssh/id_test=1 .ssh/id_test=2",
-			printed: replaced(".ssh/id_test", "") + "millrace: warning: .git-credentials may hold the ServiceAccount's credentials, so do not commit it; " +
-				"keep the steps' HOME outside the workspace\n",
+		"a login from a step's HOME is left out": {
+			before: "w .ssh/id_test 1", steps: "w .git-credentials 2; w .ssh/id_test 2", want: ".ssh/id_test=1",
+			printed: "Left out .git-credentials, .ssh/id_test, which may hold the ServiceAccount's credentials; to download such a file, name it as the path\n",
 		},
+		"a login is downloaded by name": {outputs: "source:.git-credentials=out", steps: "w .git-credentials 2", want: "out/.git-credentials=2"},
 		"a report replaces the previous one": {
 			before: "w out/r old; w out/same 1", source: "none", outputs: "source:build=out", steps: "w build/r new; w build/same 1",
 			want: "out/B/replaced/r=old out/r=new out/same=1", printed: replaced("r", "out/"),

@@ -230,7 +230,7 @@ func TestEveryRunStartsFromExactlyTheLocalFiles(t *testing.T) {
 				want := filepath.Join(t.TempDir(), "volume")
 				must(t, os.Mkdir(want, 0o777))
 				var stream strings.Builder
-				tree, _, err := worktree.Scan(".")
+				tree, _, err := worktree.Scan(".", false)
 				must(t, cmp.Or(err, tree.Write(&stream, nil)))
 				_, err = uploads.Extract(strings.NewReader(stream.String()), filepath.Join(want, into), uploads.Trusted)
 				must(t, err)
@@ -439,7 +439,9 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 func TestExpiredPVCIsDeletedAfterAnUpdateUnlessARunHasTakenIt(t *testing.T) {
 	for update, want := range map[string]int{"annotations: {changed: x}": 1, "labels: {changed: x}": 2, "ownerReferences: [{uid: rerun}]": 2} {
 		n := newNamespace(t, "a/f", "b/f")
-		claim, updated := path.Base(n.complete(n.start("./a"), "True").volume), false
+		first := n.complete(n.start("./a"), "True")
+		n.Apply("pipelineruns/ci/"+first.run.Name, `metadata: {annotations: {tekton.dev/auto-cleanup-pvc: "true"}}`)
+		claim, updated := path.Base(first.volume), false
 		n.Handle("DELETE .*/"+claim, func(w http.ResponseWriter, r *http.Request) {
 			if !updated {
 				n.Apply(cluster.ResourceClaims+"/ci/"+claim, "metadata: {"+update+"}")

@@ -40,15 +40,22 @@ func (p *Plan) addSecrets(secrets map[string]*Secret) (problems error) {
 			problems = errors.Join(problems, fmt.Errorf("--secret %s: %w", name, err))
 		}
 		p.Secrets = append(p.Secrets, secret.Secret)
-		for _, s := range p.Uploads {
-			for _, e := range s.Tree.Entries {
-				if file := secret.Files[filepath.Join(s.Root, e.Name)]; file != "" {
-					appendOnce(&p.Warnings, file+" holds a secret, but is also uploaded for every task to read; add it to .gitignore")
-				}
+		problems = errors.Join(problems, p.checkNotUploaded(secret))
+	}
+	return problems
+}
+
+// checkNotUploaded returns an error if an upload would give every task a file that the user has passed as a secret.
+func (p *Plan) checkNotUploaded(secret *Secret) error {
+	for _, s := range p.Uploads {
+		for _, e := range s.Tree.Entries {
+			if file := secret.Files[filepath.Join(s.Root, e.Name)]; file != "" && !s.Credentials {
+				return fmt.Errorf("%s holds a secret, but would also be uploaded for every task to read; add it to %s, or pass -w %s,credentials=true",
+					file, filepath.Join(s.Dir, ".gitignore"), s)
 			}
 		}
 	}
-	return problems
+	return nil
 }
 
 var (

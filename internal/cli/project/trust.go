@@ -15,7 +15,7 @@ import (
 )
 
 // The file of saved flags may have come with a cloned repository, whose author also controls the steps. So a saved flag needs the user's approval
-// if it reads a secret, selects a cluster, or names a path outside the working tree. Approvals are stored outside the project.
+// if it reads or uploads a secret, selects a cluster, or names a path outside the working tree. Approvals are stored outside the project.
 
 // localPath maps each flag that names a local path to a pattern with three groups: the text before the path, the path, and the text after it.
 var localPath = map[string]*regexp.Regexp{ //nolint:gochecknoglobals // a constant table
@@ -91,6 +91,7 @@ func (p *Project) needsApproval(e entry) (needs bool, target string) {
 		return needs, ""
 	}
 	target = realPath(p.absolute(path))
+	needs = needs || strings.Contains(options, ",credentials=true")
 	for ; options != ""; options = options[:strings.LastIndex(options, ",")] { // -w prefers a directory whose name ends in the options
 		if worktree.Exists(path + options) {
 			resolved, _ := filepath.EvalSymlinks(path + options)

@@ -102,7 +102,7 @@ func (s *snapshot) take(ctx context.Context) error {
 
 func (s *snapshot) read(ctx context.Context, w io.Writer, allowGrowth bool) (err error) {
 	list := func() (*uploads.Tree, error) {
-		tree, _, err := worktree.Scan(s.source.Dir)
+		tree, _, err := worktree.Scan(s.source.Dir, s.source.Credentials)
 		return tree, err
 	}
 	if s.tree, s.listed = s.listed, nil; s.tree == nil {

@@ -14,8 +14,10 @@ import (
 
 // Scan lists the files in dir to upload. It skips .git, .millrace-backup and the files that git ignores. It runs git to find the ignored files,
 // because only git applies all the rules: parent directories' .gitignore files, global excludes, and the exception for tracked files.
-// Rules from outside dir do not apply if dir is in no repository or is itself ignored. Scan warns if the user may be relying on such rules.
-func Scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
+//
+// Rules from outside dir do not apply if dir is in no repository or is itself ignored, because they would exclude a build's output.
+// Scan then skips the files that look like credentials, unless withCredentials is set, and warns about the rest.
+func Scan(dir string, withCredentials bool) (tree *uploads.Tree, warnings []string, err error) {
 	root, err := Resolve(dir)
 	if err != nil {
 		return nil, nil, err
@@ -28,15 +30,21 @@ func Scan(dir string) (tree *uploads.Tree, warnings []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	f := &filter{root: root, scopes: []scope{{workTree: top}}}
+	outer := outerGitignore(root)
+	lostRules := top.standalone && top.unignored == nil && outer != ""
+	f := &filter{root: root, scopes: []scope{{workTree: top, screened: !withCredentials && (lostRules || top.unignored != nil)}}}
 	if tree, err = uploads.Scan(dir, f.skip); err != nil {
 		return nil, nil, err
 	}
-	switch outer := outerGitignore(root); {
+	if len(f.withheld) > 0 {
+		warnings = append(warnings, fmt.Sprintf("these ignored files in %s look like credentials, and are not uploaded: %s; "+
+			"to upload them, add the option credentials=true to -w", dir, terminal.Summarize(f.withheld)))
+	}
+	switch {
 	case len(f.exposed) > 0:
 		warnings = append(warnings, fmt.Sprintf("git ignores %s itself, so no ignore rules from outside it apply, and these ignored files are uploaded: %s; "+
 			"to keep them local, list them in %s", dir, terminal.Summarize(f.exposed), filepath.Join(dir, ".gitignore")))
-	case top.standalone && top.unignored == nil && outer != "":
+	case lostRules:
 		warnings = append(warnings, fmt.Sprintf("the ignore rules in %s do not apply, because git finds no repository that contains %s; "+
 			"to keep files local, list them in %s", outer, dir, filepath.Join(dir, ".gitignore")))
 	}
@@ -87,6 +95,8 @@ type filter struct {
 	root    string
 	scopes  []scope  // the git work trees that contain the current file, outermost first
 	exposed []string // uploaded files that match an ignore rule from outside root; filled only if git ignores root itself
+	// withheld lists the ignored files that are not uploaded because they look like credentials.
+	withheld []string
 }
 
 type scope struct {
@@ -94,6 +104,8 @@ type scope struct {
 
 	prefix string // the work tree's path relative to the uploaded directory, with a trailing slash
 	sealed bool   // git treats this directory as a separate repository, so the enclosing work tree's rules do not apply in it
+	// screened means that ignore rules from outside the work tree do not apply, so its files are checked for credentials.
+	screened bool
 }
 
 func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
@@ -107,8 +119,8 @@ func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
 		if included, err := s.includes(inner, entry); err != nil || !included {
 			return true, err
 		}
-		if s.unignored != nil && !entry.IsDir() && s.unignored.files[fold(inner)] == nil {
-			f.exposed = append(f.exposed, name)
+		if !entry.IsDir() && f.withholds(s, name, entry) {
+			return true, nil
 		}
 		if sealed = sealed || s.repositories[fold(inner)]; s.sealed {
 			break
@@ -120,7 +132,20 @@ func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
 		if err != nil {
 			return true, err
 		}
-		f.scopes = append(f.scopes, scope{nested, name + "/", sealed})
+		f.scopes = append(f.scopes, scope{workTree: nested, prefix: name + "/", sealed: sealed})
 	}
 	return false, nil
+}
+
+// withholds reports whether to skip a file that only the rules from outside s would ignore.
+func (f *filter) withholds(s scope, name string, entry fs.DirEntry) bool {
+	hasOwnRule := s.unignored != nil && s.unignored.files[fold(strings.TrimPrefix(name, s.prefix))] == nil
+	if s.screened && looksLikeCredential(filepath.Join(f.root, name), name, entry, hasOwnRule || s.unignored == nil) {
+		f.withheld = append(f.withheld, name)
+		return true
+	}
+	if hasOwnRule {
+		f.exposed = append(f.exposed, name)
+	}
+	return false
 }

@@ -17,7 +17,7 @@ var must, shell = require.NoError, filetest.Shell
 // upload returns the names of the files that an upload of dir would contain, and the warnings from scanning dir.
 func upload(t *testing.T, dir string) (files, warnings string) {
 	t.Helper()
-	tree, all, err := Scan(dir)
+	tree, all, err := Scan(dir, false)
 	must(t, err)
 	var names []string
 	for i, e := range tree.Entries {
@@ -34,6 +34,7 @@ func upload(t *testing.T, dir string) (files, warnings string) {
 
 func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 	const repository = "git init -q; w .gitignore '.env\ndist/'; "
+	const onPurpose = "to upload them, add the option credentials=true to -w"
 	const gitlink = "git update-index --add --cacheinfo 160000,1111111111111111111111111111111111111111,"
 	for name, c := range map[string]struct{ setup, dir, files, warning string }{
 		"inside untracked directories": {
@@ -42,8 +43,9 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 		},
 		"a subdirectory": {setup: repository + "w svc/main.c; w svc/.env", dir: "svc", files: "main.c"},
 		"an ignored directory": {
-			setup: repository + "w 'a[1]/dist/x/app.js'; w 'a[1]/dist/x/.env'", dir: "a[1]/dist/x", files: ".env app.js",
-			warning: "git ignores a[1]/dist/x itself, so no ignore rules from outside it apply, and these ignored files are uploaded: .env; " +
+			setup: repository + "w a[1]/.gitignore '*.js'; w 'a[1]/dist/x/app.js'; w 'a[1]/dist/x/.env'", dir: "a[1]/dist/x", files: "app.js",
+			warning: "these ignored files in a[1]/dist/x look like credentials, and are not uploaded: .env; " + onPurpose +
+				"\ngit ignores a[1]/dist/x itself, so no ignore rules from outside it apply, and these ignored files are uploaded: app.js; " +
 				"to keep them local, list them in a[1]/dist/x/.gitignore",
 		},
 		"an ignored directory with its own rules": {
@@ -60,8 +62,9 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 		},
 		"a .git that is no repository": {setup: repository + "w a/.git/x; w a/.env; w a/b", dir: ".", files: ".gitignore a/b"},
 		"a linked work tree whose repository is missing": {
-			setup: "w .git 'gitdir: /missing'; w .gitignore .env; w svc/.env", dir: "svc", files: ".env",
-			warning: "the ignore rules in .gitignore do not apply, because git finds no repository that contains svc; " +
+			setup: "w .git 'gitdir: /missing'; w .gitignore .env; w svc/.env", dir: "svc",
+			warning: "these ignored files in svc look like credentials, and are not uploaded: .env; " + onPurpose +
+				"\nthe ignore rules in .gitignore do not apply, because git finds no repository that contains svc; " +
 				"to keep files local, list them in svc/.gitignore",
 		},
 		"names that differ only in case or normalization": {
@@ -107,7 +110,7 @@ func TestUploadFailsIfGitCannotNameTheIgnoredFiles(t *testing.T) {
 
 func uploadedFiles(t *testing.T, dir string) string {
 	t.Helper()
-	tree, _, err := Scan(dir)
+	tree, _, err := Scan(dir, false)
 	must(t, err)
 	var stream bytes.Buffer
 	must(t, tree.Write(&stream, nil))
@@ -156,7 +159,7 @@ func TestWithoutGitAGitignoreIsAnError(t *testing.T) {
 	if got := uploadedFiles(t, "plain"); got != "a" {
 		t.Errorf("uploaded %s", got)
 	}
-	if _, _, err := Scan("ignoring"); err == nil || !strings.Contains(err.Error(), ".gitignore needs git") {
+	if _, _, err := Scan("ignoring", false); err == nil || !strings.Contains(err.Error(), ".gitignore needs git") {
 		t.Errorf("got %v", err)
 	}
 }

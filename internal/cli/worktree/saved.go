@@ -14,7 +14,7 @@ import (
 
 // SavedSince returns the absolute paths of the files that differ from the upload sent, and of the definitions that changed after readAt.
 func (s Source) SavedSince(sent *uploads.Tree, readAt time.Time) ([]string, error) {
-	now, _, err := Scan(s.Dir)
+	now, _, err := Scan(s.Dir, s.Credentials)
 	if err != nil {
 		return nil, err
 	}

@@ -14,12 +14,13 @@ import (
 	"millrace/internal/files/uploads"
 )
 
-// A Source is a directory to upload: the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true].
+// A Source is a directory to upload: the value of -w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true].
 type Source struct {
 	Workspace, Dir string
 	Options        string // as written, each after a comma
 	Into, Size     string
 	Git            bool
+	Credentials    bool     // also upload the files that seem or are known to hold credentials
 	Caches         []string // the values of --cache, relative to the workspace
 	Definitions    []string // the absolute paths of the files that the run embeds, which no step needs to see
 
@@ -40,20 +41,8 @@ func ParseSource(workspace, value string) (Source, error) {
 		if comma < 0 {
 			return s, fmt.Errorf("%w; name an existing directory", err)
 		}
-		switch key, text, _ := strings.Cut(s.Dir[comma+1:], "="); key {
-		case "into":
-			s.Into = path.Clean(text)
-		case "size":
-			if size, err := resource.ParseQuantity(text); err != nil || size.Sign() <= 0 {
-				return s, errors.New("specify a size such as size=5Gi")
-			}
-			s.Size = text
-		case "git":
-			if s.Git = text == "true"; !s.Git && text != "false" {
-				return s, errors.New("specify git=true or git=false")
-			}
-		default:
-			return s, fmt.Errorf("unknown option %q; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true]", key)
+		if err := s.setOption(s.Dir[comma+1:]); err != nil {
+			return s, err
 		}
 		s.Dir = s.Dir[:comma]
 	}
@@ -70,9 +59,32 @@ func ParseSource(workspace, value string) (Source, error) {
 	}
 	err = checkRepository(s.Root)
 	if s.IsRepository = err == nil; s.IsRepository || !s.Git {
-		s.Tree, s.Warnings, err = Scan(s.Dir)
+		s.Tree, s.Warnings, err = Scan(s.Dir, s.Credentials)
 	}
 	return s, err
+}
+
+func (s *Source) setOption(option string) error {
+	switch key, text, _ := strings.Cut(option, "="); key {
+	case "into":
+		s.Into = path.Clean(text)
+	case "size":
+		if size, err := resource.ParseQuantity(text); err != nil || size.Sign() <= 0 {
+			return errors.New("specify a size such as size=5Gi")
+		}
+		s.Size = text
+	case "git", "credentials":
+		if text != "true" && text != "false" {
+			return fmt.Errorf("specify %s=true or %[1]s=false", key)
+		} else if key == "git" {
+			s.Git = text == "true"
+		} else {
+			s.Credentials = text == "true"
+		}
+	default:
+		return fmt.Errorf("unknown option %q; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true]", key)
+	}
+	return nil
 }
 
 // IsSource reports whether a value of -w names a local directory.

@@ -157,7 +157,7 @@ func (w *Watcher) list() listing {
 	start, files := time.Now(), listing{}
 	addDir := func(root string, wanted func(name string) bool) {
 		files[root] = stat(root)
-		if tree, _, err := Scan(root); err == nil {
+		if tree, _, err := Scan(root, true); err == nil { // an upload may include credentials
 			for _, entry := range tree.Entries {
 				if name := entry.Name; entry.Mode.IsDir() || wanted(name) {
 					entry.Name = "" // as stat returns it

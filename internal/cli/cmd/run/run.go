@@ -33,8 +33,9 @@ const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true] uploads a 
 	"without .git and the files that git ignores. git=true adds enough of .git for git describe and git diff,\n" +
 	"without credentials or hooks. The PVC follows the run's own volumeClaimTemplate, or\n" +
 	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
+	"If git ignores DIR itself, its files are uploaded, but those that look like credentials need credentials=true.\n" +
 	"A second run sends only the files that have changed, and still starts from exactly the local files.\n" +
-	"A later upload reuses or deletes the PVC, unless the run is one of the two latest failures of its name."
+	"Your next upload of DIR reuses or deletes the PVC, unless the run is one of the two latest failures of its name."
 
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
