@@ -21,19 +21,49 @@ func (s stepRunner) setUpCredentials() error {
 	if err != nil || home == "" {
 		return err
 	}
-	gitLacksHome := false
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if filepath.Dir(name) == "." && s.isMissingInLastingVolume(home) {
-			gitLacksHome = true
-		} else if err := writeCredential(filepath.Join(home, name), files[name], 0o700); err != nil {
+	names := slices.Sorted(maps.Keys(files))
+	if s.isMissingInLastingVolume(home) && !slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, ".docker/") }) {
+		names = slices.DeleteFunc(names, func(name string) bool { return filepath.Dir(name) == "." })
+	}
+	if err := s.recordCopies(home, names); err != nil {
+		return err
+	}
+	for _, name := range names {
+		if err := writeCredential(filepath.Join(home, name), files[name], 0o700); err != nil {
 			logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, s.credentials.outputDir)
 		}
 	}
-	if !gitLacksHome {
+	if len(names) == len(files) {
 		return nil
 	}
 	logf("HOME (%s) does not exist, so git reads its credentials from %s", home, s.credentials.outputDir)
 	return s.configureGitWithoutHome(files[".gitconfig"])
+}
+
+// recordCopies saves the paths of the credential files in HOME, each followed by a NUL, so that the program transfer uploads none of them.
+// Call it before writing the files, because the step may be killed at any time.
+func (s stepRunner) recordCopies(home string, names []string) error {
+	if s.postFile == "" || len(names) == 0 {
+		return nil
+	}
+	var paths strings.Builder
+	for _, name := range names {
+		paths.WriteString(filepath.Join(s.realDir(filepath.Join(home, filepath.Dir(name))), filepath.Base(name)) + "\x00")
+	}
+	return overwriteFile(s.runDirPath(credentialCopiesFile), paths.String())
+}
+
+// realDir returns the absolute path, without symlinks, of a directory whose last elements need not exist.
+func (s stepRunner) realDir(dir string) string {
+	if !filepath.IsAbs(dir) {
+		dir = filepath.Join("/", s.workingDir, dir)
+	}
+	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+		return resolved
+	} else if dir == "/" {
+		return dir
+	}
+	return filepath.Join(s.realDir(filepath.Dir(dir)), filepath.Base(dir))
 }
 
 func (s stepRunner) isMissingInLastingVolume(dir string) bool {

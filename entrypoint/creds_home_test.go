@@ -2,6 +2,8 @@ package main
 
 import (
 	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -41,4 +43,18 @@ func TestExistingCredentialFileKeepsItsModeAndSymlinkIsReplaced(t *testing.T) {
 	p.must(os.WriteFile(p.path("source", "target"), []byte("untouched"), 0o600))
 	p.must(os.Symlink("target", p.path("source", ".gitconfig")))
 	equal(t, "files", c.wantExit(0).stdout.String(), "600 regular file\n640 regular file\nhttps://me:secret@git.test\nuntouched")
+}
+
+func TestCopiesInHomeAreRecordedByTheirRealPaths(t *testing.T) {
+	p := newPod(t)
+	c := p.withHome("link/.home", "true", "-basic-docker", "login=registry.test")
+	p.must(os.Symlink("source", p.path("link")))
+	c.wantExit(0)
+	records, err := filepath.Glob(p.path("*", "*", credentialCopiesFile))
+	if err != nil || len(records) != 1 {
+		t.Fatalf("got the records %q (%v), want one", records, err)
+	}
+	recorded, err := os.ReadFile(records[0])
+	p.must(err)
+	equal(t, "record", strings.ReplaceAll(string(recorded), p.path("source", ".home"), "~"), "~/.docker/config.json\x00~/.git-credentials\x00~/.gitconfig\x00")
 }

@@ -16,6 +16,8 @@ const (
 	postFileName        = "out"      // exists once the step has finished
 	startedFile         = "started"  // exists once the step's container has started
 	reportedResultsFile = "reported" // lists the task results that the step reported
+
+	credentialCopiesFile = "home-files" // lists the credential files that the entrypoint copied to HOME
 )
 
 // Mount points that the controller gives every step.

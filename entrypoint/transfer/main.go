@@ -38,6 +38,7 @@ type transfer struct {
 	dir, author    string
 	postFiles      []string
 	workspaces     []string // NAME=DIGEST,DIGEST
+	stepMounts     stepMounts
 	caches         []cachespec.Job
 	sources        []string
 	maskCommand    []string
@@ -95,6 +96,7 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 		t.workspaces = append(t.workspaces, value)
 		return nil
 	})
+	flags.Func("step_mount", "where a step mounts a workspace, as `NUMBER:DIRECTORY[:SUBPATH]`; may be repeated", t.stepMounts.add)
 	flags.Func("caches", "the caches, as `JSON`", func(value string) error { return json.Unmarshal([]byte(value), &t.caches) })
 	flags.Func("source", "a `directory` with the task's sources; may be repeated", func(value string) error {
 		t.sources = append(t.sources, value)
@@ -160,7 +162,7 @@ func (t transfer) volume(i int) layers.Workspace {
 	return layers.Workspace{
 		Dir: filepath.Join(t.dir, strconv.Itoa(i)), TempDir: filepath.Dir(t.stateFile()),
 		Group: t.group, Exclude: layers.ParseExclusion(t.exclude), Identical: layers.ParseExclusion(t.identical),
-		AllowConflicts: t.allowConflicts, IgnoreOwners: t.ignoreOwners,
+		AllowConflicts: t.allowConflicts, IgnoreOwners: t.ignoreOwners, Withheld: t.credentialTest(i),
 	}
 }
 

@@ -34,6 +34,8 @@ func statOf(s *unix.Stat_t) stat {
 
 func (s stat) isRegular() bool { return s.Mode&unix.S_IFMT == unix.S_IFREG }
 
+func (s stat) isDir() bool { return s.Mode&unix.S_IFMT == unix.S_IFDIR }
+
 func (s stat) sameAccess(other stat) bool {
 	return s.Mode == other.Mode && s.UID == other.UID && s.GID == other.GID
 }

@@ -31,6 +31,9 @@ type Workspace struct {
 	TempDir string
 	Group   *FSGroup // nil if the pod has none
 	Exclude Exclusion
+	// Withheld, if set, returns a test for the files whose changes Push leaves out. Push calls it after listing the files, so the test
+	// covers every file that was declared before it was written.
+	Withheld func() (func(name string) bool, error)
 	// Identical lists the paths that the task writes without regard to their old content. A later Pull keeps one copy if a
 	// parallel task has written the same content.
 	Identical Exclusion

@@ -53,6 +53,9 @@ func (r *Repository) Push(ctx context.Context, state *State, w Workspace, task s
 // has changed.
 func pack(before *State, w Workspace, file *os.File) (none v1.Descriptor, _ error) {
 	after, err := takeSnapshot(w.Dir, w.Exclude)
+	if err == nil && w.Withheld != nil {
+		err = withhold(w.Withheld, before.Files, after)
+	}
 	if err != nil {
 		return none, err
 	}
@@ -79,6 +82,24 @@ func pack(before *State, w Workspace, file *os.File) (none v1.Descriptor, _ erro
 	size, err := out.Seek(0, io.SeekCurrent)
 	annotations := map[string]string{annotationDiffID: diffID.String()}
 	return v1.Descriptor{MediaType: layerType, Size: size, Digest: digestOf(hash), Annotations: annotations}, errors.Join(err, file.Truncate(size))
+}
+
+// withhold undoes the changes to the withheld files in after, so that later tasks get the version that was pulled, if there is one.
+func withhold(newTest func() (func(name string) bool, error), before, after snapshot) error {
+	isWithheld, err := newTest()
+	if err != nil {
+		return err
+	}
+	for name, is := range after {
+		switch was := before[name]; {
+		case is == was || !is.isRegular() || !isWithheld(name):
+		case was.Mode == 0 || was.isDir():
+			delete(after, name)
+		default:
+			after[name] = was
+		}
+	}
+	return nil
 }
 
 // A layerFile is a compressed layer on disk.

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/reconcile/internal/lostfiles"
 	"millrace/reconcile/internal/taskrun/layout"
 	"millrace/reconcile/internal/taskrun/pod"
@@ -51,6 +52,7 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 	}
 
 	push = transfer.AfterSteps(d, pull)
+	push.Args = append(push.Args, stepMountFlags(d, registry)...)
 	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceIdentical]; patterns != "" {
 		push.Args = append(push.Args, "-identical", pod.EscapeDollars(patterns))
 	}
@@ -61,6 +63,29 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 	}
 	pull.Name, pull.Args = layout.PullContainer, slices.Concat(pull.Args, fsGroupFlags(d.Template.SecurityContext), []string{"pull"})
 	return pull, push
+}
+
+// stepMountFlags tells the push container where the steps can write to each workspace. It needs that to find the credential files in their HOME.
+func stepMountFlags(d *pod.Draft, registry crds.RegistryWorkspaces) (flags []string) {
+	for i, w := range registry.Workspaces {
+		for _, step := range d.Steps {
+			for _, m := range step.VolumeMounts {
+				if m.Name != d.Workspaces.VolumeName(w) || m.ReadOnly {
+					continue
+				}
+				value := strconv.Itoa(i) + ":" + strings.NewReplacer(":", "%3A", "%", "%25").Replace(validation.InContainer(m.MountPath))
+				if m.SubPathExpr != "" {
+					value += ":.." // only the kubelet knows the value
+				} else if m.SubPath != "" {
+					value += ":" + m.SubPath
+				}
+				if value = pod.EscapeDollars(value); !slices.Contains(flags, value) {
+					flags = append(flags, "-step_mount", value)
+				}
+			}
+		}
+	}
+	return flags
 }
 
 func fsGroupFlags(context *corev1.PodSecurityContext) (flags []string) {
