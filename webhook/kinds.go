@@ -153,7 +153,6 @@ func buildKindHandler[T any](
 				d.warnings = append([]string{validation.UnmutatedWarning}, d.warnings...)
 			}
 			if !req.isUpdate {
-				d.warnings = append(d.warnings, repositoryWarnings(object, o)...)
 				return d
 			}
 			old, err := decodeObject[T](before.raw)

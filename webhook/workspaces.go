@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -32,26 +31,6 @@ func defaultWorkspaceRepository(repository string, object any) {
 	}
 }
 
-// repositoryWarnings returns admission warnings about the OCI repository that would store a new run's workspace files or caches.
-// It skips a child run, because the same warnings were returned when its parent PipelineRun was created.
-func repositoryWarnings(object any, o validation.Options) []string {
-	meta, ok := object.(metav1.Object)
-	if !ok || o.RepositoryWarning == nil {
-		return nil
-	}
-	if parent := metav1.GetControllerOfNoCopy(meta); parent != nil && parent.Kind == crds.KindPipelineRun {
-		return nil
-	}
-	repository := cmp.Or(meta.GetAnnotations()[crds.AnnotationWorkspaceRepository], meta.GetAnnotations()[crds.AnnotationDefaultRepository])
-	var warnings []string
-	for _, repository := range []string{repository, meta.GetAnnotations()[crds.AnnotationCacheRepository]} {
-		if warning := o.RepositoryWarning(crds.ExpandRepository(repository, meta.GetNamespace())); repository != "" && warning != "" {
-			warnings = append(warnings, warning)
-		}
-	}
-	return slices.Compact(warnings)
-}
-
 // withDefaultRepository adds the changes of defaultWorkspaceRepository to result, as a patch. It is used if Tekton is installed too,
 // and Tekton's webhook sets all other defaults. It reads only fields that are the same in v1 and v1beta1.
 func withDefaultRepository(result admissionResult, req admissionRequest, o validation.Options) admissionResult {
@@ -71,6 +50,5 @@ func withDefaultRepository(result admissionResult, req admissionRequest, o valid
 	if !maps.Equal(before, run.Annotations) {
 		result.patch = append(result.patch, patchOperation{"add", "/metadata/annotations", run.Annotations})
 	}
-	result.warnings = append(result.warnings, repositoryWarnings(run, o)...)
 	return result
 }

@@ -10,7 +10,6 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
-	"millrace/test/util/require"
 )
 
 func TestDefaultRepositoryAppliesOnlyToTemplatesWithoutAChoice(t *testing.T) {
@@ -35,20 +34,6 @@ func TestDefaultRepositoryAppliesOnlyToTemplatesWithoutAChoice(t *testing.T) {
 		if got, err := crds.RegistryWorkspacesOf(annotations, run.Spec.Workspaces); got.Repository != test.want || err != nil {
 			t.Errorf("with the setting %q and the annotation %q: got %q (%v), want %q", test.setting, test.inherited, got.Repository, err, test.want)
 		}
-	}
-}
-
-func TestOnlyATopLevelRunIsWarnedAboutItsRepository(t *testing.T) {
-	o := validation.Options{RepositoryWarning: func(repository string) string { return repository }}
-	run := &crds.TaskRun{Spec: crds.TaskRunSpec{Workspaces: []crds.WorkspaceBinding{{VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}}}}
-	run.Namespace = "team"
-	defaultWorkspaceRepository("r.example/$(context.namespace)", run)
-	require.Equal(t, repositoryWarnings(run, o), []string{"r.example/team"})
-	run.Annotations = map[string]string{crds.AnnotationCacheRepository: "c.example/caches"}
-	require.Equal(t, repositoryWarnings(run, o), []string{"c.example/caches"})
-	run.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Controller: new(true)}}
-	if got := repositoryWarnings(run, o); got != nil {
-		t.Errorf("a child got the warnings %q", got)
 	}
 }
 

@@ -27,8 +27,6 @@ type Options struct {
 	Resolver func(name string) bool
 	// CheckResolver, if set, returns an error for a disabled resolver. The error becomes a warning.
 	CheckResolver func(name string) error
-	// RepositoryWarning, if set, checks the OCI repository that stores a new object's workspace files. It returns a warning for the user, or "".
-	RepositoryWarning func(repository string) string
 	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool
 	// IgnoreInvalidAnnotations accepts invalid values of Millrace's annotations; see [InFlight].

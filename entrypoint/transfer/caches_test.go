@@ -46,6 +46,7 @@ func (p *cachePod) do(t *testing.T, args ...string) cachespec.Report {
 	jobs := must(json.Marshal([]cachespec.Job{p.job}))
 	var reports []cachespec.Report
 	flags := []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out", "-source", p.job.Volume}
+	flags = append(flags, "-plain_http=127.0.0.1")
 	message := must(run(t.Context(), slices.Concat(flags, p.flags, args)))
 	check(json.Unmarshal([]byte(message), &reports))
 	return reports[0]

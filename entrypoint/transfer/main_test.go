@@ -55,6 +55,7 @@ func newPod(dir, repository, digest string, flags ...string) pod {
 	check(os.MkdirAll(filepath.Join(dir, "state"), 0o755))
 	check(os.Mkdir(filepath.Join(dir, "0"), 0o755))
 	check(os.WriteFile(filepath.Join(dir, "out.err"), nil, 0o600))
+	flags = append([]string{"-plain_http=127.0.0.1"}, flags...)
 	flags = append(flags, "-dir", dir, "-repository", repository, "-workspace", "w="+digest, "-wait_file", filepath.Join(dir, "out"))
 	return pod{filepath.Join(dir, "0"), flags}
 }

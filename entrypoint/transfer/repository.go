@@ -17,7 +17,7 @@ func addRepositoryFlags(flags *flag.FlagSet) (connect func() (*layers.Repository
 	var connection layers.Connection
 	repositoryName := flags.String("repository", "", "the OCI `repository`")
 	flags.StringVar(&connection.Certificates, "ca_certificates", "", "the CAs to trust in addition to the system's, as `PEM`")
-	flags.Func("plain_http", "the `hosts` that may be reached without TLS, auto or none (default auto)", func(value string) (err error) {
+	flags.Func("plain_http", "the `hosts` that may be reached without TLS", func(value string) (err error) {
 		connection.PlainHTTP, err = plainhttp.Parse(value)
 		return err
 	})

@@ -23,6 +23,8 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"net"
+	"net/http"
 	"os"
 	"os/signal"
 	"strconv"
@@ -112,14 +114,16 @@ func push(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	}
 	var options []name.Option
+	var transport http.RoundTripper = requireTLS{remote.DefaultTransport}
 	if *insecure {
-		options = append(options, name.Insecure)
+		options, transport = append(options, name.Insecure), remote.DefaultTransport
 	}
 	ref, err := name.ParseReference(f.Arg(1), options...)
 	if err != nil {
 		return err
 	}
-	if err := remote.WriteIndex(ref, index, remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)); err != nil {
+	err = remote.WriteIndex(ref, index, remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain), remote.WithTransport(transport))
+	if err != nil {
 		return fmt.Errorf("pushing %s: %w", ref, err)
 	}
 	digest, err := index.Digest()
@@ -127,6 +131,16 @@ func push(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	}
 	return printRow(out, "pushed", ref.Context().Name()+"@"+digest.String()+"  "+ref.Identifier())
+}
+
+// requireTLS blocks plain HTTP to other machines. go-containerregistry would fall back to it for any private address.
+type requireTLS struct{ next http.RoundTripper }
+
+func (t requireTLS) RoundTrip(req *http.Request) (*http.Response, error) {
+	if host := req.URL.Hostname(); req.URL.Scheme == "http" && host != "localhost" && !net.ParseIP(host).IsLoopback() {
+		return nil, fmt.Errorf("%s may not be reached over plain HTTP; to allow that, add INSECURE=1 to make push", req.URL.Host)
+	}
+	return t.next.RoundTrip(req)
 }
 
 // parseFlags parses args and requires exactly wantArgs positional arguments.

@@ -20,7 +20,8 @@
 //   - CLI=1 starts each input with "millrace run". Without REFERENCE, the reference is the current
 //     cluster, where the input's objects are created as kubectl creates them.
 //   - REPOSITORY: an OCI repository that stores the workspaces, instead of PVCs. It must need no
-//     login. Without REFERENCE, the reference is the current cluster with PVCs. With PRESTART=1, only
+//     login. If it has no TLS, list its host in the setting workspace-plain-http first.
+//     Without REFERENCE, the reference is the current cluster with PVCs. With PRESTART=1, only
 //     every fourth input has such a workspace.
 //   - SHRINK=0 skips shrinking, which runs an input dozens of times.
 //

@@ -96,6 +96,7 @@ func newBuildCluster(b *testing.B, kubeconfig, dir string) buildCluster {
 	b.Helper()
 	b.Setenv("KUBECONFIG", kubeconfig)
 	c := buildCluster{startPlainRegistry(b), kubeconfig, serveOnNode(b, http.FileServer(http.Dir(dir+"/mirror")))}
+	benchShell(b, "", `kubectl -n tekton-pipelines patch configmap config-defaults -p '{"data": {"workspace-plain-http": "`+c.host+`"}}'`)
 	benchShell(b, "", "k create namespace bench-builds")
 	b.Cleanup(func() { benchShell(b, "", "k delete namespace bench-builds") })
 	benchShell(b, "", "k create secret docker-registry login --docker-username=ci --docker-password=canary --docker-server="+c.host+`

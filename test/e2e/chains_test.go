@@ -66,6 +66,7 @@ func TestChainsSignsOnlyCompleteProvenance(t *testing.T) {
 		t.Skip("Tekton Chains is not installed")
 	}
 	key, registry := fixture.Must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader)), startPlainRegistry(t)
+	newSpace(t).allowPlainHTTP()
 	file := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: fixture.Must(x509.MarshalPKCS8PrivateKey(key))})
 	system.must("patch", "secret", "signing-secrets", "-p", fmt.Sprintf(`{"stringData": {"x509.pem": %q}}`, file))
 	for name, format := range map[string]string{"Default": "in-toto", "SLSAv1": "slsa/v2alpha4"} {

@@ -42,6 +42,7 @@ func TestCloudRegistriesComponentLogsInForCommandsAndBundles(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	s.must("create", "configmap", "config-defaults", "--from-literal=workspace-plain-http="+nodeIP) // this controller runs in the test's namespace
 	s.installWith([]string{"cloud-registries"}, "--resolver-allowed-hosts="+nodeIP, fmt.Sprintf(`
 images: [{name: credential-helpers, newName: "%[1]s/app", newTag: "1"}]
 configMapGenerator:

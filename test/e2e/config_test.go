@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 )
@@ -84,4 +85,19 @@ func TestChangedDefaultTimeoutAppliesOnlyToNewRuns(t *testing.T) {
 
 	s.resetSettings("config-defaults")
 	eventually(t, "a run that is given an hour", func() bool { return s.deadline(create()) == anHour })
+}
+
+// allowPlainHTTP lists the node's address in workspace-plain-http until the test ends, and waits until the controller uses the setting.
+// Only one parallel test may call it.
+func (s space) allowPlainHTTP() {
+	s.t.Helper()
+	s.configure("config-defaults", "workspace-plain-http="+nodeIP)
+	server, attempt := serveOnNode(s.t, http.NotFoundHandler()), 0
+	eventually(s.t, "the setting to apply", func() bool {
+		attempt++
+		name := fmt.Sprint("probe-", attempt)
+		s.create(runYAML("TaskRun", name, "taskRef: "+resolverRef("http", "url=http://user:password@"+server+"/"+name)))
+		s.completes("taskrun/"+name, "")
+		return strings.Contains(s.field("taskrun/"+name, "{.status.conditions[0].message}"), "HTTP 404")
+	})
 }

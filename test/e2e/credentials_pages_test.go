@@ -40,6 +40,7 @@ import (
 // HTTP, because the installed controller would not trust their certificates.
 func TestResolverAndCredentialPagesWork(t *testing.T) {
 	cli, env := program(t), startPrivateServers(t)
+	newSpace(t).allowPlainHTTP()
 	t.Run("resolvers", func(t *testing.T) {
 		t.Parallel()
 		t.Cleanup(func() { deleteNamespaceAndWait(t, "shared-tasks") })

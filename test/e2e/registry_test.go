@@ -52,14 +52,13 @@ func (s registrySpace) wantOut(taskRun, want string) {
 	s.wantField("taskrun/"+taskRun, ".status.results[0].value", strings.TrimSpace(want))
 }
 
-// This test runs on one node, so that the gate has registry workspaces and caches. It changes a setting that no other parallel test uses.
+// This test runs on one node, so that the gate has registry workspaces and caches.
 func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	if os.Getenv("DOCKER_REGISTRY") == "" || os.Getenv("REGISTRY_CA") == "" {
 		t.Skip("needs the registry of make e2e WHAT=fresh")
 	}
 	t.Parallel()
 	cli, secure := program(t), startSecureRegistry(t)
-	newRegistrySpace(newSpace(t), secure).requireTLS() // otherwise Millrace warns that pods may use plain HTTP, and the pages show no warning
 	t.Run("Pages", func(t *testing.T) {
 		t.Parallel()
 		shell := newPageShell(t, cli, "REGISTRY="+secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary")
@@ -69,6 +68,7 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	for name, test := range map[string]func(registrySpace, string){
 		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
 		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared, "Tools": registrySpace.toolNamesWorkForAnyUser,
+		"Home": registrySpace.loginsInHomeStayInTheirPod,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -100,10 +100,10 @@ func TestWorkersPassFilesThroughARegistry(t *testing.T) {
 		registryOutcomes(t, secure, cli)
 		t.Run("PlainHTTP", func(t *testing.T) {
 			t.Parallel()
-			newRegistrySpace(newSpace(t), plain).plainHTTPWorksWithWarnings()
+			newRegistrySpace(newSpace(t), plain).unlistedHostNeedsTLS()
 		})
 	})
-	t.Run("RequireTLS", func(t *testing.T) { newRegistrySpace(newSpace(t), plain).settingRequiresTLS() })
+	t.Run("ListedHost", func(t *testing.T) { newRegistrySpace(newSpace(t), plain).listedHostWorksWithoutTLS() })
 	t.Run("CommandAndUsers", func(t *testing.T) { testCommandAndUsers(t, cli, secure) })
 	t.Run("LostNode", func(t *testing.T) {
 		s, node := newWorkerSpace(t)
@@ -131,9 +131,6 @@ func (s registrySpace) everyKindOfTaskSeesItsAncestors(cli string) {
 	s.wantOut("r-last", "./a ./attempt ./b ./dir ./dir/file ./dir/sub ./failed ./link\n644 7 8 1000\n750\n1\n")
 	s.wantField("taskrun/r-last", ".status.steps[*].name} {.status.sidecars", "s")
 	s.expectOutput(s.must("get", "pvc", "-o", "name"), "")
-	if log := s.must("logs", "r-first-pod", "-c", "workspace-push"); strings.Contains(log, "plain HTTP") {
-		s.t.Errorf("the registry has TLS, but the log has %q", log)
-	}
 	if out, err := millrace(s.t, cli, "describe", "-n", s.ns, "taskrun/r-last"); err != nil || !strings.Contains(out, "Moving files") {
 		s.t.Errorf("describe lacks the time spent moving files: %v\n%s", err, out)
 	}
@@ -213,16 +210,33 @@ func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 	}
 }
 
-func (s registrySpace) plainHTTPWorksWithWarnings() {
-	run := s.pipelineRun("r", "", fileTask("a", "", "echo a >file")+fileTask("b", "runAfter: [a]", "cat file; grep -c auths $HOME/.docker/config.json"), "")
-	if out, err := s.try(run, "create", "-f", "-"); err != nil || !strings.Contains(out, s.host+" over plain HTTP") {
-		s.t.Fatalf("got %q (%v), want a warning", out, err)
+// The task "clone" has a git login and a registry login, and its HOME is in the workspace. It replaces one credential file, as git config does.
+func (s registrySpace) loginsInHomeStayInTheirPod(string) {
+	s.must("create", "secret", "generic", "git", "--type=kubernetes.io/basic-auth", "--from-literal=username=ci", "--from-literal=password=canary")
+	s.must("annotate", "secret", "git", "tekton.dev/git-0=https://git.example.com")
+	s.must("patch", "serviceaccount", "default", "-p", `{"secrets": [{"name": "git"}]}`)
+	withHome := func(task string) string {
+		return strings.Replace(task, "image: busybox,", "image: busybox, env: [{name: HOME, value: $(workspaces.w.path)}],", 1)
 	}
+	const extend = "test -s .docker/config.json; cp .git-credentials kept; echo more | cat kept - >new; mv new .git-credentials"
+	s.create(s.pipelineRun("r", "", withHome(fileTask("clone", "", extend))+
+		withHome(fileTask("killed", "workspaces: [{name: w, subPath: sub}]", "touch own; test -s .gitconfig; touch /tmp/ready; sleep 999")),
+		fileTask("test", "", "find . -type f | sort | xargs")))
+	s.untilReason("r-clone", "Succeeded")
+	eventually(s.t, "the step to start", func() bool {
+		_, err := s.try("", "exec", "r-killed-pod", "-c", "step-s", "--", "test", "-e", "/tmp/ready")
+		return err == nil
+	})
+	s.must("patch", "pipelinerun/r", "--type=merge", "-p", `{"spec": {"status": "CancelledRunFinally"}}`)
+	s.completes("pipelinerun/r", "")
+	s.wantOut("r-test", "./kept ./sub/own")
+}
+
+func (s registrySpace) listedHostWorksWithoutTLS() {
+	newSpace(s.t).allowPlainHTTP()
+	s.create(s.pipelineRun("r", "", fileTask("a", "", "echo a >file")+fileTask("b", "runAfter: [a]", "cat file; grep -c auths $HOME/.docker/config.json"), ""))
 	s.completes("pipelinerun/r", "", "Succeeded")
 	s.wantOut("r-b", "a\n1") // "1" is grep's match count, and shows that the step can read the registry credentials
-	if log := s.must("logs", "r-b-pod", "-c", "workspace-pull"); !strings.Contains(log, "warning: "+s.host+" is reached over plain HTTP") {
-		s.t.Errorf("the log lacks the warning: %q", log)
-	}
 	// The controller must pass only the test CA's certificate to the pod. The config-registry-cert ConfigMap also holds the public root
 	// certificates and the CA's private key.
 	if pod := s.field("pod/r-b-pod", "{.spec.initContainers}"); strings.Count(pod, "-----BEGIN") != 1 {
@@ -230,21 +244,10 @@ func (s registrySpace) plainHTTPWorksWithWarnings() {
 	}
 }
 
-// requireTLS forbids plain HTTP for workspaces until the test ends.
-func (s registrySpace) requireTLS() {
-	s.configure("config-defaults", "workspace-plain-http=none")
-	run := s.pipelineRun("r", "", fileTask("a", "", "touch file"), "")
-	eventually(s.t, "the setting to apply", func() bool {
-		out, err := s.try(run, "create", "-f", "-", "--dry-run=server")
-		return err == nil && !strings.Contains(out, "plain HTTP")
-	})
-}
-
-func (s registrySpace) settingRequiresTLS() {
-	s.requireTLS()
+func (s registrySpace) unlistedHostNeedsTLS() {
 	s.create(s.pipelineRun("r", "", fileTask("a", "", "touch file"), ""))
 	s.completes("pipelinerun/r", "", "Failed")
-	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required")
+	s.completes("taskrun/r-a", "", "WorkspacePushFailed", s.host+" serves plain HTTP, but TLS is required", `workspace-plain-http: "`+s.host+`"`)
 }
 
 // The pod's fsGroup must have the same effect on a workspace in a registry as on a PVC. The kubelet does not apply fsGroup to volumes

@@ -15,6 +15,7 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 		t.Skip("run make e2e-install")
 	}
 	s := newRegistrySpace(newSpace(t), startPlainRegistry(t))
+	s.configure("config-defaults", "workspace-plain-http="+s.host) // the changelog's upgrade step
 	s.create(s.pipelineRun("failed", "", fileTask("a", "", "echo $(context.taskRun.name) >file")+
 		fileTask("b", "runAfter: [a]", "cat file; test $(context.taskRun.name) != failed-b"), ""))
 	// Task "during" pulls the workspace before the upgrade and pushes it afterwards. Task "join" pulls files that the old and new versions pushed.

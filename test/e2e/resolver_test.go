@@ -97,6 +97,9 @@ func TestPipelineResolvesFromGitAndBundles(t *testing.T) {
 		pipelineRun("large", "large", public, "") + pipelineRun("busy", "pipeline", busy, "") +
 		runYAML("TaskRun", "revision", "taskRef: "+resolverRef("git", "url=http://"+public+"/repo", "pathInRepo=task", "revision=typo")) +
 		"---\n" + strings.ReplaceAll(scenario(t, "remote-stepaction"), "value: eco", "value: "+s.ns)
+	s.create(pipelineRun("unlisted", "pipeline", private, "login"))
+	s.completes("pipelinerun/unlisted", "", "CouldntGetPipeline", `would get a login over plain HTTP`, `workspace-plain-http: "`+private+`"`)
+	newSpace(t).allowPlainHTTP()
 	if _, err := kubectl(runs, "-n", s.ns, "create", "--warnings-as-errors", "-f", "-"); err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
 # The devcluster NAME must run Millrace and Pipelines-as-Code. The approval tests also need manual-approval-gate.
-# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets and the length of a quoted log. It undoes none of this.
+# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets, workspace-plain-http and the length of a quoted log.
+# It undoes none of this.
 # MILLRACE names a command that is already built. TKN names the program tkn, if it is not on the PATH.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -16,6 +17,8 @@ system() { kubectl -n tekton-pipelines "$@" >/dev/null; }
 ensure_configmap() { system get configmap "$1" 2>/dev/null || system create configmap "$@"; }
 ensure_configmap feature-flags
 system patch configmap feature-flags --patch '{"data": {"enable-api-fields": "alpha", "require-mask-secrets": "masked-*"}}'
+ensure_configmap config-defaults
+system patch configmap config-defaults --patch '{"data": {"workspace-plain-http": "10.99.0.1"}}'
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
 system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml

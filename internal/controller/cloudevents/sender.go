@@ -98,7 +98,7 @@ func (s *Sender) recordResult(n *queuedEvent, result Result) {
 
 // Run delivers events until ctx ends, and then flushes the queues for up to two seconds.
 func (s *Sender) Run(ctx context.Context) error {
-	client, err := cehttp.New(cehttp.WithClient(http.Client{Transport: s.cfg.Transport, Timeout: requestTimeout}))
+	client, err := cehttp.New(cehttp.WithClient(http.Client{Transport: s.cfg.Transport, Timeout: requestTimeout, CheckRedirect: keepTLS}))
 	if err != nil {
 		return fmt.Errorf("create the CloudEvents client: %w", err)
 	}
@@ -132,6 +132,17 @@ func (s *Sender) flush() {
 			return
 		}
 	}
+}
+
+// keepTLS rejects a redirect from HTTPS to plain HTTP, because an event holds a run's params and results.
+func keepTLS(req *http.Request, via []*http.Request) error {
+	const maxRedirects = 10
+	if via[0].URL.Scheme == "https" && req.URL.Scheme != "https" {
+		return errors.New("the sink redirects to plain HTTP; serve that address with TLS, or set it as the sink")
+	} else if len(via) >= maxRedirects {
+		return errors.New("the sink sent too many redirects")
+	}
+	return nil
 }
 
 func (s *Sender) deliver(ctx context.Context, client *cehttp.Protocol, n *queuedEvent) Result {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -163,6 +164,15 @@ func TestCloudEventIsRetriedOnlyOnTransientErrors(t *testing.T) {
 		s.receive(t, time.Minute, "TaskRun", history(t, "TaskRun", "", "")...)
 		if len(s.states) != c.requests || s.results[c.result] != 1 || !slices.Equal(s.reasons, []string{c.reason}) {
 			t.Errorf("%+v: %d requests, results %v, Events %v", c, len(s.states), s.results, s.reasons)
+		}
+	}
+}
+
+func TestRedirectMayNotLeaveTLS(t *testing.T) {
+	for schemes, allowed := range map[[2]string]bool{{"https", "http"}: false, {"https", "https"}: true, {"http", "http"}: true} {
+		first, next := &http.Request{URL: &url.URL{Scheme: schemes[0]}}, &http.Request{URL: &url.URL{Scheme: schemes[1]}}
+		if err := keepTLS(next, []*http.Request{first}); (err == nil) != allowed {
+			t.Errorf("%s: got %v", schemes, err)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -119,6 +120,9 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	if c.leaderLock, err = leader.NewLock(cfg, leases); err != nil {
 		return nil, err
 	}
+	if cfg.RegistryMirror == "" { // the operator has chosen a mirror's scheme, and a mirror gets no pull secrets
+		images = c.guardLogins(cmp.Or(images, http.DefaultTransport))
+	}
 	if c.Images, err = taskrun.NewRegistry(taskrun.RegistryConfig{Mirror: cfg.RegistryMirror, Transport: images}); err != nil {
 		return nil, fmt.Errorf("--registry-mirror=%s: %w", cfg.RegistryMirror, err)
 	}
@@ -129,7 +133,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	transport := egress.NewTransport(hosts, egress.System())
 	c.Recorder, c.markInvalidSetting = events.Start(c.Core, registry.Events()), registry.Settings()
 	c.Resolvers = resolver.New(resolver.Config{
-		Core: core, Transport: transport, Dial: transport.Dial, SSH: resolver.DefaultSSHFiles(),
+		Core: core, Transport: c.guardLogins(transport), Dial: transport.Dial, SSH: resolver.DefaultSSHFiles(),
 		Namespace: cfg.ResolversNamespace(), OverrideNamespace: resolverOverrideNamespace(cfg), ArtifactHub: cfg.ArtifactHub, TektonHub: cfg.TektonHub,
 		Loaded: reportResolverMistakes(c.markInvalidSetting, c.Recorder),
 	})

@@ -4,18 +4,17 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
-	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"time"
 
-	"github.com/google/go-containerregistry/pkg/name"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
+	"millrace/internal/network/egress"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/network/registry"
 )
@@ -43,14 +42,9 @@ func registryCertificates(ctx context.Context) string {
 	return certificates
 }
 
-// plainHTTPWarning returns a warning if workspace files may go to their OCI registry over plain HTTP without the user having listed that host in policy.
-func plainHTTPWarning(policy plainhttp.Policy, repository string) string {
-	parsed, err := name.NewRepository(repository)
-	if err != nil || parsed.Scheme() != "http" || !policy.IsAuto() || policy.Lists(parsed.RegistryStr()) {
-		return ""
-	}
-	return fmt.Sprintf("files and the login go to %s over plain HTTP if TLS fails; in the ConfigMap config-defaults, "+
-		"set %s to none to require TLS, or to this host to accept that", parsed.RegistryStr(), plainhttp.Setting)
+// guardLogins returns a transport that sends a login over plain HTTP only to the hosts in the current settings.
+func (c *Clients) guardLogins(next http.RoundTripper) http.RoundTripper {
+	return egress.LoginGuard{Next: next, PlainHTTP: func() plainhttp.Policy { return c.Settings.Now().WorkspacePlainHTTP }}
 }
 
 // RegistryLacks reports whether a run's workspace repository answers that it lacks one of these manifests. It uses the

@@ -77,9 +77,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	watch(queue)
 	h.certificateQueue = queue
 	h.cfg = webhook.Config{Options: func() validation.Options {
-		values := api.Settings.Now()
-		o := AdmissionOptions(cfg, values)
-		o.RepositoryWarning = func(repository string) string { return plainHTTPWarning(values.WorkspacePlainHTTP, repository) }
+		o := AdmissionOptions(cfg, api.Settings.Now())
 		o.CheckResolver = api.Resolvers.Checker(ctx, cfg.MayResolve)
 		return o
 	}, Trace: registry.Webhook()}

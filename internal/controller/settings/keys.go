@@ -192,7 +192,7 @@ func (v *Values) bindKeys() []Key {
 				"In the name, `$(context.namespace)` stands for the run's namespace.",
 			option.Of(&v.WorkspaceRepository, "", "string", parseRepository, func(text string) string { return text })},
 		{defaults, plainhttp.Setting, NextPod,
-			"Lists the hosts that registry workspaces may [reach without TLS](#plain-http-for-workspaces). Set `none` to require TLS.",
+			"Lists the hosts to which pods and the controller may [send logins and files without TLS](#plain-http).",
 			option.Of(&v.WorkspacePlainHTTP, plainhttp.Policy{}, "list", plainhttp.Parse, plainhttp.Policy.String)},
 		{defaults, "default-task-run-workspace-binding", NextPod,
 			"Sets the volume, such as `emptyDir: {}`, for a required [workspace](../use/concepts.md#workspace) if the run supplies no volume.",

@@ -15,6 +15,8 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+
+	"millrace/internal/network/plainhttp"
 )
 
 // serveBlob answers the ping, and lets respond answer any other request.
@@ -68,7 +70,9 @@ func TestCacheDownloadEndsWhenItStopsMakingProgress(t *testing.T) {
 			}, silence)
 			repository, err := name.NewRepository("localhost:1/caches")
 			must(t, err)
-			r, err := Connection{}.openThrough(next, repository, func(string, ...any) {})
+			policy, err := plainhttp.Parse("localhost:1")
+			must(t, err)
+			r, err := Connection{PlainHTTP: policy}.openThrough(next, repository, func(string, ...any) {})
 			must(t, err)
 			start := time.Now()
 			must(t, r.retry(t.Context(), func() error { return nil })) // creates the client

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -39,7 +38,7 @@ type Connection struct {
 	MaxSilence time.Duration
 }
 
-// Open returns a client for a repository. logf receives warnings, and each error that is retried.
+// Open returns a client for a repository. logf receives each error that is retried.
 func (c Connection) Open(repository name.Repository, logf func(format string, args ...any), opts ...remote.Option) (*Repository, error) {
 	next := newTransport(new(net.Dialer).DialContext, c.MaxSilence)
 	if c.Certificates != "" {
@@ -62,7 +61,7 @@ func (c Connection) openThrough(next http.RoundTripper, repository name.Reposito
 			return nil, err
 		}
 	}
-	g := &guard{next: next, registry: repository.Registry, plainHTTP: c.PlainHTTP, logf: logf}
+	g := &guard{next: next, registry: repository.Registry, plainHTTP: c.PlainHTTP}
 	return NewRepository(repository, logf, append(opts, remote.WithTransport(g))...), nil
 }
 
@@ -71,8 +70,6 @@ type guard struct {
 	next      http.RoundTripper
 	registry  name.Registry
 	plainHTTP plainhttp.Policy
-	logf      func(format string, args ...any)
-	warned    sync.Map // the hosts that were reached over plain HTTP
 }
 
 // errOtherScheme is the error for a ping (GET /v2/) over a scheme that the registry does not serve or the policy does not allow.
@@ -88,16 +85,13 @@ func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	host, isPing := request.URL.Host, request.URL.Path == pingPath
-	if request.URL.Scheme == "http" && !isPing {
-		if _, warned := g.warned.LoadOrStore(host, true); !warned {
-			g.logf("warning: %s is reached over plain HTTP, so others on the network can read the files and any login; "+
-				"serve it with TLS, and set %s to none", host, plainhttp.Setting)
-		}
-	}
 	response, err := g.next.RoundTrip(request)
-	if isPing && errors.As(err, new(tls.RecordHeaderError)) && g.registry.Scheme() == "http" && g.allowsHTTP(host) {
+	switch servesHTTP := errors.As(err, new(tls.RecordHeaderError)); {
+	case servesHTTP && !g.plainHTTP.Lists(host):
+		return nil, refusedf("%s serves plain HTTP, but TLS is required; %s", host, g.plainHTTP.Remedy(host))
+	case servesHTTP && isPing:
 		return nil, errOtherScheme
-	} else if err != nil {
+	case err != nil:
 		return nil, connectionError{host, err}
 	}
 	if err := errors.Join(checkRetryAfter(response), g.aliasHosts(response)); err != nil {
@@ -106,8 +100,6 @@ func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
 	}
 	return response, nil
 }
-
-func (g *guard) allowsHTTP(host string) bool { return g.plainHTTP.IsAuto() || g.plainHTTP.Lists(host) }
 
 func (g *guard) check(request *http.Request) error {
 	first, redirects := request, 0
@@ -122,7 +114,7 @@ func (g *guard) check(request *http.Request) error {
 			g.registry, host)
 	case host != first.URL.Host && request.Header.Get("Content-Type") == "application/x-www-form-urlencoded":
 		return refusedf("the token server %s redirects the login to %s; make that the registry's token realm", first.URL.Host, host)
-	case request.URL.Scheme != "http" || g.allowsHTTP(host):
+	case request.URL.Scheme != "http" || g.plainHTTP.Lists(host):
 		return nil
 	case request.URL.Path == pingPath && redirects == 0:
 		return errOtherScheme
@@ -132,7 +124,7 @@ func (g *guard) check(request *http.Request) error {
 }
 
 func (g *guard) refuseHTTP(host string) error {
-	return refusedf("%s refers to http://%s, but TLS is required; %s", g.registry, host, allowHTTPRemedy(host))
+	return refusedf("%s refers to http://%s, but TLS is required; %s", g.registry, host, g.plainHTTP.Remedy(host))
 }
 
 func (g *guard) hostname() string { return (&url.URL{Host: g.registry.RegistryStr()}).Hostname() }

@@ -129,31 +129,34 @@ func TestEachServerIsReachedOnlyAsThePolicyAllows(t *testing.T) {
 	const secure, private, service = "https://registry.example", "http://10.0.0.1:5000", "http://registry.ci.svc:5000"
 	const restricted = "which is a loopback, link-local or cloud metadata address"
 	for _, c := range []struct{ policy, registry, tokens, storage, wantErr string }{
-		{"auto", private, "", "", ""},
-		{"auto", "https://10.0.0.1:5000", "https://10.0.0.1:5001", "https://10.0.0.2:9000", ""},
-		{"auto", private, "http://10.0.0.2", "http://10.0.0.3:9000", ""},
-		{"auto", private, private, "http://10.0.0.1:9000", ""},
-		{"auto", secure, "https://auth.example", "http://[fd00::2]:9000", ""},
-		{"auto", "http://127.0.0.1:5000", "http://127.0.0.1:5001", "http://127.0.0.2:9000", ""},
-		{"auto", service, "", "", "registry.ci.svc:5000 serves plain HTTP, but TLS is required; serve it with TLS, or list registry.ci.svc:5000 in"},
-		{"auto", secure, "http://auth.example", "", "refers to http://auth.example, but TLS is required"},
+		{"10.0.0.1", private, "", "", ""},
+		{"none", "https://10.0.0.1:5000", "https://10.0.0.1:5001", "https://10.0.0.2:9000", ""},
+		{"10.0.0.1,10.0.0.2,10.0.0.3", private, "http://10.0.0.2", "http://10.0.0.3:9000", ""},
+		{"10.0.0.1", private, private, "http://10.0.0.1:9000", ""},
+		{"fd00::2", secure, "https://auth.example", "http://[fd00::2]:9000", ""},
+		{"127.0.0.1,127.0.0.2", "http://127.0.0.1:5000", "http://127.0.0.1:5001", "http://127.0.0.2:9000", ""},
+		{"none", service, "", "", "registry.ci.svc:5000 serves plain HTTP, but TLS is required; serve it with TLS, or allow plain HTTP with this line " +
+			`in the ConfigMap config-defaults: workspace-plain-http: "registry.ci.svc:5000"`},
+		{"auto", private, "", "", "10.0.0.1:5000 serves plain HTTP, but TLS is required"},
+		{"auto", secure, "", "http://10.0.0.2", "refers to http://10.0.0.2, but TLS is required"},
+		{"10.0.0.1:5000", private, "", "http://10.0.0.2:9000", `workspace-plain-http: "10.0.0.1:5000,10.0.0.2:9000"`},
 		{"none", "https://10.0.0.1", "https://10.0.0.2", "https://storage.example", ""},
 		{"none", private, "", "", "10.0.0.1:5000 serves plain HTTP, but TLS is required"},
 		{"none", secure, "http://10.0.0.2", "", "refers to http://10.0.0.2, but TLS is required"},
-		{"none", secure, "", "http://storage.example", "list storage.example in workspace-plain-http"},
+		{"none", secure, "", "http://storage.example", `workspace-plain-http: "storage.example:80"`},
 		{"registry.ci.svc:5000", service, service, "", ""},
 		{"registry.ci.svc:5000", "https://registry.ci.svc:5000", "", "", ""},
 		{"registry.ci.svc:5000", private, "", "", "serves plain HTTP"},
 		{"registry.ci.svc:5000", service, "http://registry.ci.svc:5001", "", "refers to http://registry.ci.svc:5001"},
 		{"fd00::1", "http://[fd00::1]:5000", "http://[fd00::1]:5001", "", ""},
 		{"auth.example,minio:9000", secure, "http://auth.example", "http://minio:9000", ""},
-		{"auto", private, "", "http://169.254.0.9", restricted},
-		{"auto", private, "http://169.254.0.9", "", restricted},
+		{"10.0.0.1", private, "", "http://169.254.0.9", restricted},
+		{"10.0.0.1,169.254.0.9", private, "http://169.254.0.9", "", restricted},
 		{"169.254.0.9", secure, "", "http://[::ffff:169.254.0.9]", restricted},
-		{"auto", secure, "", "https://[fe80::9]", restricted},
-		{"auto", secure, "", "https://[fd00:ec2::254]", restricted},
-		{"auto", private, "", "http://127.0.0.1:9000", restricted},
-		{"auto", private, "", "http://0xa9fe0009", "correct that URL"},
+		{"none", secure, "", "https://[fe80::9]", restricted},
+		{"none", secure, "", "https://[fd00:ec2::254]", restricted},
+		{"10.0.0.1", private, "", "http://127.0.0.1:9000", restricted},
+		{"10.0.0.1", private, "", "http://0xa9fe0009", "correct that URL"},
 	} {
 		t.Run(strings.Join([]string{c.policy, c.registry, c.tokens, c.storage}, " "), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -170,13 +173,6 @@ func TestEachServerIsReachedOnlyAsThePolicyAllows(t *testing.T) {
 				}
 				if c.storage != "" && (!slices.Contains(n.reached, c.storage) || slices.Contains(n.logins, c.storage)) {
 					t.Errorf("the storage must get requests without a login: %q got a login", n.logins)
-				}
-				for _, server := range []string{c.registry, c.tokens, c.storage} {
-					host, isPlain := strings.CutPrefix(server, "http://")
-					warning := "warning: " + strings.TrimPrefix(host, "https://") + " is reached over plain HTTP"
-					if got := strings.Count(strings.Join(n.log, "\n"), warning); (got == 1) != isPlain || got > 1 {
-						t.Errorf("%q has %d warnings in %q", server, got, n.log)
-					}
 				}
 			})
 		})
@@ -215,7 +211,7 @@ func TestRetryAfterSetsTheDelay(t *testing.T) {
 				http.Error(w, "slow\ndown", http.StatusTooManyRequests)
 				return true, nil
 			}
-			must(t, n.passFile(t, "auto"))
+			must(t, n.passFile(t, "10.0.0.1"))
 			line := "retrying in " + want + ": registry.example:5000 limits the rate of requests (HTTP 429 Too Many Requests: slow down); " +
 				"run fewer tasks at once, or raise the limit of the login"
 			if waited := time.Since(start).Truncate(time.Second); waited.String() != want || !slices.Equal(n.log, []string{line}) {
@@ -240,7 +236,7 @@ func TestImmutableTagSurvivesALostResponse(t *testing.T) {
 				http.Error(w, "the tag is immutable", status)
 				return true, nil
 			}
-			if err := n.passFile(t, "auto"); err != nil || len(puts) != 1 || len(n.log) != 1 {
+			if err := n.passFile(t, "10.0.0.1"); err != nil || len(puts) != 1 || len(n.log) != 1 {
 				t.Errorf("%d: got %v after the requests %v and the log %q", status, err, puts, n.log)
 			}
 		})
@@ -308,7 +304,7 @@ func TestErrorsNameTheirCauseAndRemedy(t *testing.T) {
 					}
 					return true, c.fault(w)
 				}
-				wantError(t, n.passFile(t, "auto"), c.want)
+				wantError(t, n.passFile(t, "10.0.0.1,storage.example"), c.want)
 				if retries := strings.Count(strings.Join(n.log, "\n"), "retrying in "); retries != map[bool]int{true: attempts - 1}[c.retried] {
 					t.Errorf("got the log %q, want retries: %t", n.log, c.retried)
 				}
@@ -324,7 +320,7 @@ func TestOutageOfAPlainHTTPRegistryIsRetried(t *testing.T) {
 		n.intercept = func(http.ResponseWriter, *http.Request) (bool, error) {
 			return false, map[bool]error{true: syscall.ECONNRESET}[len(n.log) == 0]
 		}
-		if err := n.passFile(t, "auto"); err != nil || !strings.HasPrefix(n.log[0], "retrying in 1s: the connection to 10.0.0.1:5000 failed") {
+		if err := n.passFile(t, "10.0.0.1"); err != nil || !strings.HasPrefix(n.log[0], "retrying in 1s: the connection to 10.0.0.1:5000 failed") {
 			t.Errorf("got %v and the log %q", err, n.log)
 		}
 	})

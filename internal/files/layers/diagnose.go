@@ -17,8 +17,6 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
-
-	"millrace/internal/network/plainhttp"
 )
 
 // An operation is "pull from" or "push to". Error messages put the repository's name after it.
@@ -129,7 +127,7 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 	case isCertificate:
 		return fmt.Sprintf("the TLS certificate of %s is not valid (%v); renew it, or use a name that it lists", host, certificate.Err), true
 	case errors.As(err, new(tls.RecordHeaderError)):
-		return fmt.Sprintf("%s serves plain HTTP, but TLS is required; %s", host, allowHTTPRemedy(host)), true
+		return fmt.Sprintf("%s serves plain HTTP, but the registry refers to it with https://; correct that URL", host), true
 	case isDNS: // retry even for an unknown name, because a headless Service's DNS name disappears during a restart
 		return fmt.Sprintf("the DNS lookup of %s failed (%s); check the name, and that pods can resolve it", dns.Name, dns.Err), false
 	case isNetwork && network.Op == "proxyconnect":
@@ -142,10 +140,6 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 		return fmt.Sprintf("the connection to %s failed (%v); check the server, and for large files the request timeout of the registry and its proxy",
 			host, err), false
 	}
-}
-
-func allowHTTPRemedy(host string) string {
-	return fmt.Sprintf("serve it with TLS, or list %s in %s (without none) in the ConfigMap config-defaults", host, plainhttp.Setting)
 }
 
 // Registries have no standard codes for these causes, and often report them as a lack of permission.

@@ -18,7 +18,11 @@ type Error struct {
 	Message    string
 	Transient  bool
 	RetryAfter time.Duration
+
+	cause error
 }
+
+func (e *Error) Unwrap() error { return e.cause }
 
 func (e *Error) Error() string { return e.Message }
 

@@ -1,4 +1,4 @@
-// Package plainhttp decides which hosts may be contacted without TLS when workspace files are pushed or pulled.
+// Package plainhttp decides which hosts may be sent a login or a file without TLS.
 package plainhttp
 
 import (
@@ -17,24 +17,23 @@ import (
 // Setting is the key in the ConfigMap config-defaults that holds a Policy.
 const Setting = "workspace-plain-http"
 
-// Auto is the default value of [Setting]. See [Policy] for the hosts that it allows.
-const Auto = "auto"
+// None is the default value of [Setting].
+const None = "none"
 
-const none = "none"
+// auto is an entry that ConfigMaps of earlier releases may hold. It names no host, so it allows none.
+const auto = "auto"
 
-// A Policy lists the hosts that may be reached over plain HTTP. The zero value is "auto", which allows a registry at a
-// private IPv4 or loopback address, and any host that a registry redirects to.
+// A Policy lists the hosts that may be reached over plain HTTP. The zero value lists none.
 type Policy struct {
-	onlyListed bool
-	hosts      []string // HOST or HOST:PORT, in canonical form
+	hosts []string // HOST or HOST:PORT, in canonical form
 }
 
-// Parse parses a value of [Setting]. The value is "none", or a list in which each entry is a host or "auto".
+// Parse parses a value of [Setting]. The value is "none", or a list of hosts.
 func Parse(text string) (Policy, error) {
 	entries := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
-	p := Policy{onlyListed: !slices.Contains(entries, Auto)}
+	var p Policy
 	for _, entry := range entries {
-		if entry == Auto || entry == none && len(entries) == 1 {
+		if entry == auto || entry == None && len(entries) == 1 {
 			continue
 		}
 		host, port, err := net.SplitHostPort(entry)
@@ -42,7 +41,7 @@ func Parse(text string) (Policy, error) {
 			host = strings.TrimSuffix(strings.TrimPrefix(entry, "["), "]")
 		}
 		if number, portErr := strconv.ParseUint(port, 10, 16); err == nil && (portErr != nil || number == 0) || !isHost(host, port != "") {
-			return Policy{}, fmt.Errorf("%q is not a host: want none by itself, auto, or hosts such as registry.ci.svc:5000 "+
+			return Policy{}, fmt.Errorf("%q is not a host: want none by itself, or hosts such as registry.ci.svc:5000 "+
 				"and [fd00::1]:5000, without a scheme or path", entry)
 		}
 		p.hosts = append(p.hosts, canonical(host, port))
@@ -52,7 +51,7 @@ func Parse(text string) (Policy, error) {
 
 var dnsName = regexp.MustCompile(`^([a-z0-9_-]+\.)*[a-z][a-z0-9_-]*$`)
 
-// isHost reports whether host is an IP address or DNS name. A name needs a dot or a port, so that a typo of "auto" or "none" is rejected.
+// isHost reports whether host is an IP address or DNS name. A name needs a dot or a port, so that a typo of "none" is rejected.
 func isHost(host string, hasPort bool) bool {
 	_, err := netip.ParseAddr(host)
 	return err == nil || dnsName.MatchString(host) && (hasPort || strings.Contains(host, "."))
@@ -68,9 +67,6 @@ func canonical(host, port string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// IsAuto reports whether the policy includes "auto", which allows plain HTTP to some hosts that are not listed (see [Policy]).
-func (p Policy) IsAuto() bool { return !p.onlyListed }
-
 // Lists reports whether the policy names a URL's host. An entry without a port matches every port.
 func (p Policy) Lists(host string) bool {
 	u := url.URL{Host: host}
@@ -78,10 +74,11 @@ func (p Policy) Lists(host string) bool {
 }
 
 // String returns the text that Parse accepts.
-func (p Policy) String() string {
-	entries := p.hosts
-	if p.IsAuto() {
-		entries = append([]string{Auto}, entries...)
-	}
-	return cmp.Or(strings.Join(entries, ","), none)
+func (p Policy) String() string { return cmp.Or(strings.Join(p.hosts, ","), None) }
+
+// Remedy returns the end of an error message about a URL's host that the policy does not list.
+func (p Policy) Remedy(host string) string {
+	u := url.URL{Host: host}
+	entries := append(slices.Clone(p.hosts), canonical(u.Hostname(), cmp.Or(u.Port(), "80")))
+	return fmt.Sprintf("serve it with TLS, or allow plain HTTP with this line in the ConfigMap config-defaults: %s: %q", Setting, strings.Join(entries, ","))
 }

@@ -29,7 +29,7 @@ type policyTransport struct {
 }
 
 func (t policyTransport) RoundTrip(req *http.Request) (*http.Response, error) {
-	if req.URL.Scheme == "http" && !t.policy.IsAuto() && !t.policy.Lists(req.URL.Host) {
+	if req.URL.Scheme == "http" && !t.policy.Lists(req.URL.Host) {
 		return nil, errors.New("TLS is required")
 	}
 	return t.next.RoundTrip(req)

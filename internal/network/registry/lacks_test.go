@@ -33,8 +33,8 @@ func TestOnlyNotFoundMeansThatAManifestIsLacking(t *testing.T) {
 		digests []string
 		want    bool
 	}{
-		"all exist": {"auto", login, digests[:1], false}, "one is gone": {"auto", login, digests, true},
-		"no login": {"auto", nil, digests, false}, "TLS is required": {"none", login, digests, false},
+		"all exist": {host, login, digests[:1], false}, "one is gone": {host, login, digests, true},
+		"no login": {host, nil, digests, false}, "TLS is required": {"none", login, digests, false},
 	} {
 		policy, err := plainhttp.Parse(c.policy)
 		if got := Lacks(t.Context(), http.DefaultTransport, policy, c.secrets, host+"/files", c.digests); got != c.want || err != nil {

@@ -35,23 +35,33 @@ func request[T any](ctx context.Context, send func(name.Reference, ...remote.Opt
 	next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig,
 ) (*T, error) {
 	get := func(auth authn.Authenticator) (*T, error) {
-		return send(ref, remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
+		sending := ctx
+		if auth == authn.Anonymous {
+			sending = egress.Anonymously(ctx)
+		}
+		return send(ref, remote.WithContext(sending), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
 			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // disables retries: no response has status 0
 	}
-	var notFound error
+	var cause error // explains a failure better than the last attempt's error
 	for _, login := range logins {
 		descriptor, err := get(authn.FromConfig(login))
-		switch Status(err) {
-		case http.StatusUnauthorized, http.StatusForbidden:
-		case http.StatusNotFound: // some registries return 404 for missing permission, so try the next login
-			notFound = err
+		switch status := Status(err); {
+		case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		case status == http.StatusNotFound: // some registries return 404 for missing permission, so try the next login
+			cause = err
+		case errors.Is(err, egress.ErrPlainHTTP): // the image may be public
+			cause = err
 		default:
 			return descriptor, err
 		}
 	}
 	descriptor, err := get(controllerCredentials(ctx, ref.Context()))
-	if err != nil && notFound != nil {
-		return nil, notFound
+	if errors.Is(err, egress.ErrPlainHTTP) {
+		cause = err
+		descriptor, err = get(authn.Anonymous)
+	}
+	if err != nil && cause != nil {
+		return nil, cause
 	}
 	return descriptor, err
 }

@@ -107,7 +107,7 @@ type Config struct {
 	CacheRepository string
 	// RegistryCertificates holds the private CAs, as PEM, that pods trust when they pull or push workspace files in an OCI registry.
 	RegistryCertificates string
-	// WorkspacePlainHTTP is the setting workspace-plain-http: the hosts that pods may reach without TLS to transfer workspace files. Default: "auto".
+	// WorkspacePlainHTTP is the setting workspace-plain-http: the hosts that pods may reach without TLS to transfer workspace files. Default: "none".
 	WorkspacePlainHTTP string
 	// SurfacePodEvents makes the condition of a pending run quote its pod's warning Event in Tekton's format (surface-pod-events).
 	SurfacePodEvents bool

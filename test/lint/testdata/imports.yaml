@@ -95,12 +95,12 @@ reconcile/internal/features/masking: [crds, crds/validation, reconcile/internal/
 reconcile/internal/features/memory: [crds, internal/retrymemory, reconcile/internal/features/reserve, reconcile/internal/taskrun,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec, test/util/fixture]
-reconcile/internal/features/registryworkspaces: [crds, crds/reference, internal/base/notes, internal/base/pure, reconcile/controls, reconcile/internal/legacy,
-  reconcile/internal/lostfiles, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag,
-  reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo,
-  reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout,
-  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
-  reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, reconcile/rerun, test/util/fixture]
+reconcile/internal/features/registryworkspaces: [crds, crds/reference, crds/validation, internal/base/notes, internal/base/pure, reconcile/controls,
+  reconcile/internal/legacy, reconcile/internal/lostfiles, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children,
+  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
+  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun, reconcile/internal/taskrun/failure,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
+  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, reconcile/rerun, test/util/fixture]
 reconcile/internal/features/reserve: [crds, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
   reconcile/internal/taskrun/taskspec, test/util/fixture]
 reconcile/internal/features/restores: [crds, internal/base/velero, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure,
@@ -321,7 +321,7 @@ internal/controller/config: [internal/base/yamlread, internal/controller/config/
 internal/controller/config/option: []
 internal/base/deepcopy: [crds]
 internal/remote/dryrun: [crds, crds/validation, reconcile/call, reconcile/resolution]
-internal/network/egress: []
+internal/network/egress: [internal/network/plainhttp]
 internal/base/externalqueue: []
 internal/base/fastjson: []
 internal/controller/guard: [test/util/require]
@@ -348,7 +348,7 @@ internal/base/cachespec: [internal/base/buildtools]
 internal/base/velero: []
 internal/base/mounted: [test/util/require]
 internal/base/pure: []
-internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp]
+internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp, test/util/require]
 internal/remote/resolver: [crds, crds/fields, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git,
   reconcile/resolution, test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]

@@ -28,7 +28,7 @@ func Container(d *pod.Draft, repository string) corev1.Container {
 		VolumeMounts:    append([]corev1.VolumeMount{{Name: StateVolume, MountPath: Dir + "/state"}}, d.SecretMounts()...),
 		SecurityContext: securityContext(d),
 	}
-	if hosts := d.Config.WorkspacePlainHTTP; hosts != "" && hosts != plainhttp.Auto {
+	if hosts := d.Config.WorkspacePlainHTTP; hosts != "" && hosts != plainhttp.None {
 		c.Args = append(c.Args, "-plain_http", pod.EscapeDollars(hosts))
 	}
 	if certificates := d.Config.RegistryCertificates; certificates != "" { // a pod cannot mount a ConfigMap from the controller's namespace

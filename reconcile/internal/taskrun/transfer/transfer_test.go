@@ -17,8 +17,8 @@ func TestTransferGetsTheRegistrySettings(t *testing.T) {
 	run := &crds.TaskRun{}
 	run.Namespace = "team"
 	for want, config := range map[string]pod.Config{
-		"-repository r.example/ci/team":                                       {WorkspacePlainHTTP: "auto"},
-		"-repository r.example/ci/team -plain_http none -ca_certificates PEM": {WorkspacePlainHTTP: "none", RegistryCertificates: "PEM"},
+		"-repository r.example/ci/team":                                         {WorkspacePlainHTTP: "none"},
+		"-repository r.example/ci/team -plain_http a.test -ca_certificates PEM": {WorkspacePlainHTTP: "a.test", RegistryCertificates: "PEM"},
 	} {
 		d := &pod.Draft{Input: pod.Input{Run: run, Config: config}}
 		if got := strings.Join(Container(d, "r.example/ci/$(context.namespace)").Args, " "); got != want {
