@@ -9,6 +9,7 @@ packages=(
   containernetworking-plugins # bridge, host-local, loopback: the pods' network
   ca-certificates curl        # waiting for the API server and containerd
   iproute2                    # the node's addresses
+  jq                          # the manual's commands
   openssl                     # the cluster's keys
   runc                        # the container runtime, which cannot be built without cgo
   "$@"
