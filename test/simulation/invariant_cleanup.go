@@ -99,8 +99,8 @@ func noKeptRunDeleted(c checker) {
 func (c checker) checkKeepMarks(e apiserver.Exchange, early func(types.UID) bool) {
 	deleted := c.runs[e.Before.GetUID()]
 	for _, run := range append(filtered(deleted.children, func(child *Run) bool { return !child.Deleted }), deleted) {
-		for _, m := range keepMarks() {
-			if ignored := m.name == "exempt" && e.Key.Namespace == enforced; m.isOn(run.last) && (!ignored || early(run.UID)) {
+		for _, m := range append(keepMarks(), longerTTL()) {
+			if ignored := m == longerTTL(); m.isOn(run.last) && (!ignored || early(run.UID)) {
 				c.reportf("%s deletes %s, which has %s: %q", e.Request, run, m.key, m.value)
 			}
 		}

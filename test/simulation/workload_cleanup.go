@@ -22,7 +22,7 @@ const (
 // In these namespaces, cleanup deletes each finished run after cleanupTTL, unless an annotation, label or ConfigMap protects the run.
 const (
 	marked     = "marked"     // runs in this namespace have annotations or labels to protect them from cleanup
-	enforced   = "enforced"   // in this namespace, the cleanup policy ignores the TTL annotations of runs
+	enforced   = "enforced"   // in this namespace, the cleanup policy ignores the TTL annotations of runs, except for -1
 	overruled  = "overruled"  // in this namespace, the global cleanup policy overrides the namespace's ConfigMap
 	misreading = "misreading" // prefix of the namespaces with an invalid ConfigMap
 )
@@ -108,6 +108,9 @@ func keepMarks() []keepMark {
 	}
 }
 
+// longerTTL returns the mark that the cleanup policy overrides in the namespace enforced.
+func longerTTL() keepMark { return keepMark{name: "longer", key: exemption, value: "86400"} }
+
 func (k keepMark) isOn(o *apiserver.Object) bool {
 	value, ok := o.GetAnnotations()[k.key]
 	if k.label {
@@ -133,8 +136,10 @@ func keepUsers(w *World) {
 			w.createsKeptChild(w.creationTime(0, marked, "child-"+k.name), marked, k)
 		}
 	}
-	w.createsKept(w.creationTime(late, enforced, "run"), enforced, exempt)
-	w.createsKeptChild(w.creationTime(late, enforced, "child"), enforced, exempt)
+	w.createsKept(w.creationTime(0, enforced, "exempt"), enforced, exempt)
+	w.createsKeptChild(w.creationTime(0, enforced, "child-exempt"), enforced, exempt)
+	w.createsKept(w.creationTime(late, enforced, "run"), enforced, longerTTL())
+	w.createsKeptChild(w.creationTime(late, enforced, "child"), enforced, longerTTL())
 	w.Agenda.After(late-5*time.Minute, func() {
 		w.configMap(overruled, namespacePolicy, map[string]string{"ns-config": "ttlSecondsAfterFinished: 86400"})
 	})

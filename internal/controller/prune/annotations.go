@@ -62,12 +62,25 @@ func parseAnnotations(o *wire.Object) *runAnnotations {
 		Status   metadata `json:"status"`
 	}](o)
 	labels, annotations := run.Metadata.Labels, run.Metadata.Annotations
-	m := runAnnotations{nameLabel: annotations[annotationPrefix+nameLabelAnnotation], results: resultsStateOf(o.UID(), annotations)}
-	m.nameLabelValue = labels[m.nameLabel]
+	m := parseMetadata(o.UID(), labels, annotations)
+	if err != nil {
+		m.invalidMessage = err.Error()
+	}
 	m.unreported = run.Kind != crds.KindTaskRun && pac.Unreported(labels, annotations) // a TaskRun only inherits these keys
 	if run.Status.Annotations[crds.StatusOrigin] == "" {                               // set once a rerun has read the original run
 		m.neededRun = annotations[crds.AnnotationRerunOf]
 	}
+	if m == (runAnnotations{}) {
+		return nil
+	}
+	return new(m)
+}
+
+// parseMetadata parses the labels and annotations that mean the same on every kind of run.
+func parseMetadata(uid types.UID, labels, annotations map[string]string) runAnnotations {
+	m := runAnnotations{nameLabel: annotations[annotationPrefix+nameLabelAnnotation], results: resultsStateOf(uid, annotations)}
+	m.nameLabelValue = labels[m.nameLabel]
+	var err error
 	parse := func(s limitName, least int64) *int32 {
 		text, ok := annotations[annotationPrefix+string(s)]
 		if !ok {
@@ -83,10 +96,7 @@ func parseAnnotations(o *wire.Object) *runAnnotations {
 	if err = cmp.Or(err, checkPrunerKeys(labels, annotations, supportedAnnotations())); err != nil {
 		m.invalidMessage = err.Error()
 	}
-	if m == (runAnnotations{}) {
-		return nil
-	}
-	return new(m)
+	return m
 }
 
 func supportedAnnotations() []string {

@@ -37,6 +37,11 @@ func (c Cluster) readPolicy(ctx context.Context) (*policy, error) {
 	if p.global == nil {
 		return p, nil
 	}
+	if p.global.WaitForResults == nil {
+		if p.resultsInstalled, err = c.resultsInstalled(ctx); err != nil {
+			return nil, err
+		}
+	}
 	options := metav1.ListOptions{FieldSelector: "metadata.name=" + namespaceConfigMap}
 	for {
 		list, err := c.Client.ConfigMaps(c.Namespace).List(ctx, options)

@@ -51,7 +51,8 @@ type globalSpec struct {
 
 	Namespaces map[string]*namespaceSpec `json:"namespaces"`
 
-	WaitForResults bool `json:"waitForResults"` // Tekton's pruner lacks this field
+	// WaitForResults overrides the detection of Tekton Results. Tekton's pruner lacks this field.
+	WaitForResults *bool `json:"waitForResults"`
 }
 
 type namespaceSpec struct {

@@ -3,6 +3,7 @@ package prune
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -16,31 +17,50 @@ import (
 	"millrace/indexer"
 )
 
-// descendantsUpToDate reports whether all descendants of a PipelineRun are unchanged since the pruner last chose the runs to delete.
+var errKeptByCustomRun = errors.New("a child CustomRun is exempt from cleanup, has an invalid cleanup annotation, or awaits Tekton Results")
+
+// checkDescendants returns errCacheStale if a descendant of a PipelineRun has changed since the pruner last chose the runs to delete.
 // This check is needed because a new annotation on a descendant can protect the PipelineRun from deletion.
 // The DELETE's preconditions would miss that annotation, because they cover only the PipelineRun itself.
-func (p *Pruner) descendantsUpToDate(ctx context.Context, run types.NamespacedName, uid types.UID) (bool, error) {
+func (p *Pruner) checkDescendants(ctx context.Context, policy *policy, run types.NamespacedName, uid types.UID) error {
 	references := p.childReferences(run)
-	for _, kind := range [][2]string{{crds.KindTaskRun, crds.ResourceTaskRuns}, {crds.KindPipelineRun, crds.ResourcePipelineRuns}} {
+	for _, kind := range [][2]string{
+		{crds.KindTaskRun, crds.ResourceTaskRuns}, {crds.KindPipelineRun, crds.ResourcePipelineRuns}, {crds.KindCustomRun, crds.ResourceCustomRuns},
+	} {
+		if kind[0] == crds.KindCustomRun && len(references[kind[0]]) == 0 { // the CRD is optional
+			continue
+		}
 		children, err := p.Cluster.readChildren(ctx, run, kind[1], references[kind[0]])
 		if err != nil {
-			return false, fmt.Errorf("list the run's child %s: %w", kind[1], err)
+			return fmt.Errorf("list the run's child %s: %w", kind[1], err)
 		}
 		for _, child := range children {
 			if i := slices.IndexFunc(child.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun }); i < 0 ||
 				child.OwnerReferences[i].UID != uid {
 				continue
 			}
-			known := p.annotationsByUID[child.UID].resourceVersion == child.ResourceVersion
-			if known && kind[0] == crds.KindPipelineRun {
-				known, err = p.descendantsUpToDate(ctx, types.NamespacedName{Namespace: run.Namespace, Name: child.Name}, child.UID)
-			}
-			if !known {
-				return false, err
+			if err := p.checkChild(ctx, policy, kind[0], &child.ObjectMeta); err != nil {
+				return err
 			}
 		}
 	}
-	return true, nil
+	return nil
+}
+
+func (p *Pruner) checkChild(ctx context.Context, policy *policy, kind string, child *metav1.ObjectMeta) error {
+	switch {
+	case kind == crds.KindCustomRun: // the plan does not cover CustomRuns
+		// Older versions of Results store no CustomRuns, so only one that Results has marked is awaited.
+		m := parseMetadata(child.UID, child.Labels, child.Annotations)
+		if m.exemptFromCleanup() || m.invalidMessage != "" || m.results == seenByResults && !policy.ignoresResults() {
+			return errKeptByCustomRun
+		}
+	case p.annotationsByUID[child.UID].resourceVersion != child.ResourceVersion:
+		return errCacheStale
+	case kind == crds.KindPipelineRun:
+		return p.checkDescendants(ctx, policy, types.NamespacedName{Namespace: child.Namespace, Name: child.Name}, child.UID)
+	}
+	return nil
 }
 
 // childReferences returns the names in a cached PipelineRun's status.childReferences, by kind.
@@ -68,8 +88,12 @@ func (p *Pruner) childReferences(run types.NamespacedName) map[string][]string {
 // readChildren lists the runs that are labelled with a PipelineRun's name. The argument names holds the expected children.
 // If one is not in the list, it may have lost the label, so it is read with a GET.
 func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, resource string, names []string) ([]metav1.PartialObjectMetadata, error) {
+	path := tektonAPIPath
+	if resource == crds.ResourceCustomRuns {
+		path = "/apis/" + crds.APIVersionCustomRuns
+	}
 	read := func(request *rest.Request, kind string, into any) error {
-		raw, err := request.AbsPath(tektonAPIPath).Namespace(run.Namespace).
+		raw, err := request.AbsPath(path).Namespace(run.Namespace).
 			SetHeader("Accept", "application/json;as="+kind+";g=meta.k8s.io;v=v1,application/json").MaxRetries(0).Do(ctx).Raw()
 		if err != nil {
 			return err

@@ -73,7 +73,7 @@ func describeIgnoredAnnotations(annotated *limits, sources []limitSource) (names
 			names += " and "
 		}
 		names += fmt.Sprintf("annotation %s%s: \"%d\"", annotationPrefix, s, *n)
-		mightProtectRun = mightProtectRun || s != ttlAfterFinished || *n == -1 || limited && *n > enforced.value
+		mightProtectRun = mightProtectRun || s != ttlAfterFinished || limited && *n > enforced.value
 	}
 	return names, mightProtectRun
 }

@@ -92,7 +92,7 @@ func TestPrunerKeepsProtectedRunsAndReportsIgnoredSettings(t *testing.T) {
 	family := func(parent, child string) []fixture {
 		return []fixture{{"a", 9, "", parent}, {"nested", 9, "", childOf("a") + parent}, {"leaf", 9, "", childOf("nested") + child}}
 	}
-	const typo = "annotations: {pruner.tekton.dev/keep: 'true'}"
+	const typo, longer = "annotations: {pruner.tekton.dev/keep: 'true'}", "annotations: {" + ttlKey + ": '9999'}"
 	for _, c := range []struct {
 		name, global, namespace string
 		runs                    []fixture
@@ -104,17 +104,19 @@ func TestPrunerKeepsProtectedRunsAndReportsIgnoredSettings(t *testing.T) {
 		{name: "typo on a descendant", global: expire, runs: family("", typo), problem: "ci/leaf: annotation pruner.tekton.dev/keep"},
 		{name: "inherited typo", global: expire, runs: family(typo, typo), problem: "ci/a:"},
 		{name: "unfinished descendant", global: expire, runs: append(family("", ""), fixture{"late", 1, "Unknown", childOf("nested")})},
-		{name: "ignored exemption of a descendant", global: expire + global, runs: family("", exemption), want: "a", ignored: "ci/leaf", notice: true},
+		{name: "exempt descendant at the global level", global: expire + global, runs: family("", exemption)},
 		{name: "TTL of a descendant", global: expire, runs: family("", "annotations: {"+ttlKey+": '9999'}"),
 			want: "a", ignored: "deleted with its PipelineRun", notice: true},
-		{name: "inherited exemption", global: expire + global, runs: family(exemption, exemption), want: "a", ignored: "ci/a:", notice: true},
+		{name: "inherited TTL", global: expire + global, runs: family(longer, longer), want: "a", ignored: "ci/a:", notice: true},
 		{name: "source of a new rerun", global: expire, runs: append(one(""), fixture{"b", 1, "Unknown", "annotations: {millrace.dev/rerun-of: a}"})},
 		{name: "source of a failed rerun", global: expire,
 			runs: append(one(""), fixture{"b", 1, "False", "annotations: {millrace.dev/rerun-of: a}"}), want: "a b"},
 
-		{name: "ignored exemption", global: expire + byNamespace, runs: one(exemption), want: "a",
-			ignored: `"-1" is ignored because enforcedConfigLevel is namespace`, notice: true},
-		{name: "ignored exemption of a running run", global: expire + global, runs: []fixture{{"a", 1, "Unknown", exemption}}, ignored: ttlKey},
+		{name: "exempt at the namespace level", global: expire + byNamespace, namespace: "historyLimit: 0", runs: one(exemption)},
+		{name: "exempt at the global level", global: expire + global, runs: one(exemption)},
+		{name: "ignored longer TTL", global: expire + byNamespace, runs: one(longer), want: "a",
+			ignored: `"9999" is ignored because enforcedConfigLevel is namespace`, notice: true},
+		{name: "ignored TTL of a running run", global: expire + global, runs: []fixture{{"a", 1, "Unknown", longer}}, ignored: ttlKey},
 		{name: "ignored shorter TTL", global: "ttlSecondsAfterFinished: 9" + global,
 			runs: one("annotations: {" + ttlKey + ": '5'}"), want: "a", ignored: ttlKey},
 		{name: "ignored history", global: expire + global, runs: one("annotations: {pruner.tekton.dev/failedHistoryLimit: '5'}"),
@@ -257,9 +259,26 @@ func (c *testCluster) pass(resource, want string) {
 
 const plainRun = "\n---\n{metadata: {name: plain}, spec: {taskRef: {name: t}}}"
 
-func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T) {
+// longerTTL returns manifests in which a run asks for a longer TTL than the policy allows.
+func longerTTL(t *testing.T) string {
+	t.Helper()
+	return strings.Replace(require.ReadFile(t, "testdata/keep-annotation.yaml"), `"-1"`, `"999999999"`, 1)
+}
+
+func TestExemptRunOutlivesAPolicyThatIgnoresAnnotations(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		c.apply(require.ReadFile(t, "testdata/keep-annotation.yaml") + plainRun)
+		for range 2 {
+			c.sync()
+			c.pass("taskruns", "keep keep-typo")
+			time.Sleep(2 * noticePeriod)
+		}
+	})
+}
+
+func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T) {
+	withCluster(t, func(c *testCluster) {
+		c.apply(longerTTL(t) + plainRun)
 		plan, err := c.pruner.Cluster.DryRun(c.ctx)
 		if err != nil || !has(plan.Ignored, "ci/keep: annotation "+ttlKey) ||
 			!has(plan.Problems, "ci/keep-typo: annotation pruner.tekton.dev/ttlSecondsAfterFinish is unknown") {
@@ -288,7 +307,7 @@ func TestPrunerWarnsAnHourBeforeDeletingARunDespiteItsTTLAnnotation(t *testing.T
 
 func TestPrunerDelaysDeletingARunUntilTheWarningEventIsCreated(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
-		c.apply(require.ReadFile(t, "testdata/keep-annotation.yaml") + plainRun)
+		c.apply(longerTTL(t) + plainRun)
 		c.sync()
 		c.server.Forbid("POST .*/events$")
 		for range 2 {

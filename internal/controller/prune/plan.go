@@ -19,7 +19,7 @@ type Plan struct {
 	Deletions []*Deletion `json:"deletions"`
 	Problems  []Problem   `json:"problems,omitempty"` // invalid settings; the affected runs are kept
 	Ignored   []Problem   `json:"ignored,omitempty"`
-	// Unarchived lists the runs that only waitForResults keeps.
+	// Unarchived lists the runs that are kept only because Tekton Results has yet to archive them.
 	Unarchived []*Deletion `json:"unarchived,omitempty"`
 
 	podDeletions []*Deletion
@@ -141,6 +141,9 @@ func (p *planner) limitsForRun(r *candidateRun) []limitSource {
 		p.problems = append(p.problems, Problem{r.reference(), r.annotations.invalidMessage})
 		return nil
 	}
+	if r.annotations.exemptFromCleanup() { // at every enforcedConfigLevel
+		return nil
+	}
 	sources, err := p.policy.limitSources(r)
 	if err != nil {
 		p.problems = append(p.problems, Problem{r.reference(), err.Error()})
@@ -218,7 +221,7 @@ func (p *planner) findProtectedPipelineRuns() (kept, hasRunningChild map[types.U
 			if kept[root] = true; c.annotations.invalidMessage != inherited.invalidMessage {
 				p.problems = append(p.problems, Problem{c.object, c.annotations.invalidMessage})
 			}
-		case c.annotations.exemptFromCleanup() && p.policy.enforcedLevel(c.object.Namespace) == levelResource:
+		case c.annotations.exemptFromCleanup():
 			kept[root] = true
 		default:
 			if names, _ := describeIgnoredAnnotations(c.annotations.limits.withoutInherited(&inherited.limits), nil); names != "" {
@@ -244,7 +247,7 @@ func (p *planner) buildPlan() Plan {
 	remove := func(runs []*Deletion, reason string) {
 		for _, d := range slices.DeleteFunc(runs, inUse) {
 			d.Reason, d.ignoredSettings = reason, p.ignoredSettingsOf(d)
-			if unarchived[d.uid] && p.policy.global.WaitForResults {
+			if unarchived[d.uid] && !p.policy.ignoresResults() {
 				plan.Unarchived = append(plan.Unarchived, d)
 				continue
 			}

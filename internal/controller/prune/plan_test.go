@@ -92,7 +92,7 @@ func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 			namespace: "pipelineRuns: [{selector: [{matchLabels: {env: dev}, matchAnnotations: {k: v}}], historyLimit: 0}]", want: "c"},
 		{name: "group of the other kind", global: byNamespace, namespace: "taskRuns: [{name: build, historyLimit: 0}]"},
 		{name: "annotations", global: "ttlSecondsAfterFinished: 120", runs: overrides, want: "short"},
-		{name: "annotations at the global level", global: "enforcedConfigLevel: global, ttlSecondsAfterFinished: 120", runs: overrides, want: "pinned long"},
+		{name: "annotations at the global level", global: "enforcedConfigLevel: global, ttlSecondsAfterFinished: 120", runs: overrides, want: "long"},
 		{name: "expired and pinned runs do not count", global: "historyLimit: 1", runs: overrides, want: "short"},
 		{name: "a history annotation spares other runs", want: "b", runs: []fixture{{"a", 4, "", build},
 			{"b", 3, "", build + ", " + annotated("successfulHistoryLimit: '1'")}, {"c", 2, "", build + ", " + annotated("successfulHistoryLimit: '1'")},

@@ -2,6 +2,7 @@ package prune
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,7 +40,8 @@ func TestPodsAndRunsWaitForWhoeverNeedsThem(t *testing.T) {
 		"inherited mark":     {runTTL + wait, stored("a"), stored("a"), ""},
 		"archived":           {runTTL + wait, stored("a"), stored("child"), "a"},
 		"log copied":         {podTTL + wait, marked("a", "log: l"), marked("child", "log: l"), "pods of a: Failed Succeeded"},
-		"not asked to wait":  {runTTL, marked("a", "stored: 'false'"), "", "a"},
+		"not yet stored":     {runTTL, marked("a", "stored: 'false'"), "", ""},
+		"asked not to wait":  {runTTL + ", waitForResults: false", marked("a", "stored: 'false'"), "", "a"},
 	} {
 		p := &Pruner{Caches: []*indexer.Indexer{indexer.New("pipelineruns"), indexer.New("taskruns")}, Pods: indexer.New("pods")}
 		for i, f := range []fixture{{"a", 9, "", c.parent}, {"child", 9, "", "ownerReferences: [{kind: PipelineRun, uid: a}], " + c.child}} {
@@ -50,7 +52,7 @@ func TestPodsAndRunsWaitForWhoeverNeedsThem(t *testing.T) {
 				"ownerReferences": [{"kind": "TaskRun", "uid": "child", "controller": true}]}, "status": {"phase": %[1]q}}`, phase))
 		}
 		policy := policyOf(c.global, "")
-		if first := p.planFromCaches(policy, now); policy.global.WaitForResults && len(first.Deletions)+len(first.podDeletions) > 0 {
+		if first := p.planFromCaches(policy, now); strings.HasSuffix(c.global, wait) && len(first.Deletions)+len(first.podDeletions) > 0 {
 			t.Errorf("%s: Results gets no time to copy the logs", name)
 		}
 		plan := p.planFromCaches(policy, now.Add(3*time.Minute))

@@ -34,6 +34,7 @@ func (p Problem) String() string {
 type policy struct {
 	global                     *globalSpec               // nil if the global ConfigMap is missing or invalid
 	namespaces                 map[string]*namespaceSpec // a nil entry means that the namespace's ConfigMap is invalid
+	resultsInstalled           bool
 	problems                   []Problem
 	ignoredSettingsByNamespace map[string][]Problem // ignored settings, keyed by the namespace that they affect
 }
@@ -117,8 +118,7 @@ func findLimitRule(sources []limitSource, s limitName) (limitRule, bool) {
 	return limitRule{}, false
 }
 
-// limitSources returns the limits that apply to a run, most specific first. It returns none for a
-// run that is exempt from cleanup.
+// limitSources returns the limits that apply to a run, most specific first.
 func (p *policy) limitSources(r *candidateRun) ([]limitSource, error) {
 	namespace := r.object.Key().Namespace
 	level, inline := p.enforcedLevel(namespace), p.global.Namespaces[namespace]
@@ -136,9 +136,6 @@ func (p *policy) limitSources(r *candidateRun) ([]limitSource, error) {
 		sources, err = namespaceConfig.matchGroup(r, namespaceConfigKey)
 		sources = append(sources, limitSource{&namespaceConfig.limits, namespaceConfigKey})
 	case level == levelResource:
-		if r.annotations.exemptFromCleanup() {
-			return nil, nil
-		}
 		if inline != nil {
 			sources, err = inline.matchGroup(r, fallback.fieldPath)
 		}

@@ -56,6 +56,8 @@ type Pruner struct {
 	annotationsByUID annotationCache
 	reportedProblems map[Problem]bool
 	warnedAt         map[Problem]time.Time // when the warning Event for each ignored setting was created
+
+	unarchivedReportedAt time.Time
 }
 
 // Run waits for the caches and prunes until ctx ends.
@@ -87,6 +89,7 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 	checked := time.Now()
 	plan := p.planFromCaches(policy, checked)
 	p.reportProblems(ctx, plan.Problems)
+	p.reportUnarchived(ctx, plan.Unarchived)
 	firstErr = p.warnAboutIgnoredSettings(ctx, limiter, plan.Ignored)
 	selected := p.deletableResourceVersions(plan)
 	for _, d := range slices.Concat(plan.Deletions, plan.podDeletions) {
@@ -106,8 +109,8 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 				continue
 			}
 		}
-		switch err := p.deleteRun(ctx, limiter, d); {
-		case errors.Is(err, errCacheStale):
+		switch err := p.deleteRun(ctx, limiter, policy, d); {
+		case errors.Is(err, errCacheStale), errors.Is(err, errKeptByCustomRun):
 			klog.FromContext(ctx).Info("Postponed the deletion of a finished run", "run", klog.KRef(d.Namespace, d.Name), "reason", err.Error())
 		case err == nil && d.pods != nil:
 			klog.FromContext(ctx).Info("Deleted the pods of a finished run", "resource", d.Resource, "run", klog.KRef(d.Namespace, d.Name))
@@ -128,10 +131,10 @@ func (p *Pruner) pruneOnce(ctx context.Context, limiter *rate.Limiter) (firstErr
 
 var errCacheStale = errors.New("the cache lacks the current version of the run or of a child run")
 
-func (p *Pruner) deleteRun(ctx context.Context, limiter *rate.Limiter, d *Deletion) error {
+func (p *Pruner) deleteRun(ctx context.Context, limiter *rate.Limiter, policy *policy, d *Deletion) error {
 	if d.Resource == crds.ResourcePipelineRuns {
-		if known, err := p.descendantsUpToDate(ctx, types.NamespacedName{Namespace: d.Namespace, Name: d.Name}, d.uid); !known {
-			return cmp.Or(err, errCacheStale)
+		if err := p.checkDescendants(ctx, policy, types.NamespacedName{Namespace: d.Namespace, Name: d.Name}, d.uid); err != nil {
+			return err
 		}
 	}
 	if d.pods != nil {

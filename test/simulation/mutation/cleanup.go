@@ -16,9 +16,8 @@ func cleanupMutations() []Mutation {
 			Old: "			slices.SortFunc(runs, oldestFirst)\n",
 			New: "			slices.SortFunc(runs, oldestFirst)\nif mutated(\"prune-too-many\") { excess++ }\n",
 		},
-		retentionMutation("prune-exempt", "cleanup ignores a run's exemption", `if r.annotations.exemptFromCleanup() {
-			return nil, nil
-		}`, `if r.annotations.exemptFromCleanup() { if %s { return []limitSource{fallback}, nil }; return nil, nil }`),
+		retentionMutation("prune-exempt", "cleanup ignores a run's exemption",
+			"if r.annotations.exemptFromCleanup() {", "if r.annotations.exemptFromCleanup() && !%s {"),
 		retentionMutation("prune-typo", "cleanup ignores an unknown annotation",
 			"range prunerKeys(annotations) {", "range prunerKeys(annotations) { if %s { break }"),
 		retentionMutation("prune-prefix", "cleanup ignores a misspelled annotation prefix", "key = strings.ToLower(key)",
@@ -27,7 +26,7 @@ func cleanupMutations() []Mutation {
 			"range prunerKeys(labels) {", "range prunerKeys(labels) { if %s { break }"),
 		retentionMutation("prune-empty", "cleanup ignores an empty annotation", "string(s)]\n\t\tif !ok {", `string(s)]; if !ok || text == "" && %s {`),
 		retentionMutation("prune-child-exempt", "cleanup deletes an exempt child with its parent",
-			"== levelResource:\n\t\t\tkept[root] = true", "== levelResource: if !%s { kept[root] = true }"),
+			"case c.annotations.exemptFromCleanup():", "case c.annotations.exemptFromCleanup(): if %s { continue }"),
 		retentionMutation("prune-child-typo", "cleanup ignores a child's unknown annotation",
 			`case c.annotations.invalidMessage != "":`, `case c.annotations.invalidMessage != "" && !%s:`),
 		retentionMutation("prune-no-notice", "cleanup does not wait for the notice period after it reports an ignored setting",
