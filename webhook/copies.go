@@ -3,6 +3,8 @@ package webhook
 import (
 	"regexp"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"millrace/crds"
 	"millrace/crds/defaulting"
 	"millrace/internal/base/velero"
@@ -14,7 +16,10 @@ var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom
 
 // dropCopiedState removes controller-written messages and annotations from a new run that was copied from an older run.
 // For example, the Dashboard and tkn clear spec.status when they copy a cancelled run, but leave the cancellation message.
-func dropCopiedState(object any) {
+func dropCopiedState(object metav1.Object) {
+	for _, key := range copiedResultsAnnotations(object) {
+		delete(object.GetAnnotations(), key)
+	}
 	switch run := object.(type) {
 	case *crds.TaskRun:
 		if !run.IsCancelled() && controllerCancelMessage.MatchString(string(run.Spec.StatusMessage)) {

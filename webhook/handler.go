@@ -110,9 +110,11 @@ func NewHandler(cfg Config) http.Handler {
 	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) }))
 	add(PathManagedFields, cfg.Limit, small, large, deciding(func(admissionRequest) admissionResult { return admissionResult{} }))
 	add(pathChooseMillrace, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
-		return withDefaultRepository(setEngine(req, true), req, cfg.Options())
+		return withoutResultsAnnotations(withDefaultRepository(setEngine(req, true), req, cfg.Options()), req)
 	}))
-	add(pathChooseTekton, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return setEngine(req, false) }))
+	add(pathChooseTekton, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
+		return withoutResultsAnnotations(setEngine(req, false), req)
+	}))
 	add(pathGuard, cfg.Limit, small, large, func(body []byte) (any, error) {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return guardDependent(req, cfg.GetRun) }, true)
 	})

@@ -99,7 +99,7 @@ func newRunHandler[T any, P interface {
 		if !req.isUpdate {
 			maps.DeleteFunc(P(object).GetAnnotations(), func(name, _ string) bool { return crds.IsReservedAnnotation(name) })
 			crds.PreventSigning(P(object).GetAnnotations())
-			dropCopiedState(object)
+			dropCopiedState(P(object))
 			defaultWorkspaceRepository(d.WorkspaceRepository, object)
 		}
 	}, validate, validateUpdate, versions)

@@ -74,3 +74,33 @@ metadata:
 spec:
   policyName: millrace-restores
   validationActions: [Deny]
+---
+# Tekton Results would store a copied run in the original run's record.
+# The webhook removes the annotation that names the record, so this policy rejects only the copies that missed the webhook.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: millrace-copies
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - {apiGroups: [tekton.dev], apiVersions: [v1], resources: [pipelineruns, taskruns], operations: [CREATE], scope: "*"}
+    - {apiGroups: [tekton.dev], apiVersions: [v1beta1], resources: [customruns], operations: [CREATE], scope: "*"}
+  validations:
+  # A child run inherits the annotation, and Results ignores it there.
+  - expression: "has(object.metadata.ownerReferences) || !object.metadata.?annotations[?'results.tekton.dev/record'].hasValue()"
+    message: >-
+      Tekton Results would overwrite the record of the run that this one was copied from, and Millrace's webhook was not available
+      to prevent that; remove the annotations results.tekton.dev/*, or use "millrace rerun"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: millrace-copies
+spec:
+  policyName: millrace-copies
+  validationActions: [Deny]

@@ -33,7 +33,10 @@ func TestArchiveLosesNoRunWhileResultsIsStopped(t *testing.T) {
 		s.create(runYAML("PipelineRun", name, "pipelineSpec: {tasks: [{name: a, "+steps+"}], finally: [{name: b, "+steps+"}]}"))
 	}
 	start("before")
-	s.untilField("pipelinerun/before", "{.metadata.annotations}", "results.tekton.dev/stored")
+	s.untilField("pipelinerun/before", `{.metadata.annotations.results\.tekton\.dev/stored}`, "true")
+	copied := runYAML("TaskRun", "copy", steps)
+	s.create(strings.Replace(copied, "name: copy", "name: copy, annotations: "+s.field("pipelinerun/before", "{.metadata.annotations}"), 1))
+	s.untilField("taskrun/copy", `{.metadata.annotations.results\.tekton\.dev/record}`, s.field("taskrun/copy", "{.metadata.uid}"))
 	system("scale", "deployment", "tekton-results-watcher", "--replicas=0")
 	system("delete", "pod", "-l", "app.kubernetes.io/name=tekton-results-watcher", "--now")
 	start("during")
@@ -43,13 +46,14 @@ func TestArchiveLosesNoRunWhileResultsIsStopped(t *testing.T) {
 	left := func() int { return len(strings.Fields(s.must("get", "pipelineruns,taskruns,pods", "-o", "name"))) }
 	kept := left()
 	system("scale", "deployment", "tekton-results-watcher", "--replicas=1")
-	require.Equal(t, kept, 2+5+5)
+	require.Equal(t, kept, 2+6+6)
 
 	s.must("wait", "--for=delete", "--timeout=10m", "pipelineruns,taskruns", "--all")
 	eventually(t, "the deletion of the pods", func() bool { return left() == 0 })
 	out, err := exec.CommandContext(t.Context(), "bash", "-ec", "NAMESPACE="+s.ns+"; { "+blocks[1][1]+" } >/dev/null; "+blocks[2][1]).Output()
 	require.NoError(t, err)
 	require.Equal(t, slices.Sorted(slices.Values(strings.Split(strings.TrimSpace(string(out)), "\n"))), []string{
-		"alone Succeeded", "before Succeeded", "before-a Succeeded", "before-b Succeeded", "during Succeeded", "during-a Succeeded", "during-b Succeeded",
+		"alone Succeeded", "before Succeeded", "before-a Succeeded", "before-b Succeeded", "copy Succeeded",
+		"during Succeeded", "during-a Succeeded", "during-b Succeeded",
 	})
 }

@@ -38,6 +38,9 @@ patches:
 - target: {kind: ValidatingAdmissionPolicy, name: millrace-(cancellations|restores)}
   patch: |
     - {op: add, path: /spec/matchConstraints/objectSelector/matchExpressions/-, value: {key: millrace.dev/engine, operator: Exists}}
+- target: {kind: ValidatingAdmissionPolicy, name: millrace-copies}
+  patch: |
+    - {op: add, path: /spec/matchConstraints/objectSelector/matchExpressions, value: [{key: millrace.dev/engine, operator: Exists}]}
 # Tekton's webhook sets defaults and validates. Millrace's only divides the runs.
 - target: {kind: MutatingWebhookConfiguration, name: millrace-webhook}
   path: choose.yaml
