@@ -15,3 +15,8 @@ labels:
 - includeSelectors: false
   pairs:
     app.kubernetes.io/part-of: millrace
+# Deleting a CRD deletes all of its objects. Argo CD, Helm and Flux each need their own annotation to leave it alone.
+commonAnnotations:
+  argocd.argoproj.io/sync-options: Prune=false,Delete=false
+  helm.sh/resource-policy: keep
+  kustomize.toolkit.fluxcd.io/prune: disabled

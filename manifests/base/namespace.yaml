@@ -1,8 +1,13 @@
 # Uses Tekton's namespace, so that tkn and existing ConfigMaps keep working.
+# The annotations stop Argo CD, Helm and Flux from deleting a namespace, and with it the settings.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: tekton-pipelines
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
   labels:
     pod-security.kubernetes.io/enforce: restricted
     pod-security.kubernetes.io/audit: restricted
@@ -14,3 +19,7 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: tekton-pipelines-resolvers
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled

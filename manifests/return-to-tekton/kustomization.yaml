@@ -17,8 +17,18 @@ patches:
 - target: {name: tekton-pipelines-remote-resolvers}
   patch: *delete
 # One of Tekton's CRDs lacks this label, so it could keep Millrace's value and look like a leftover.
+# Tekton's CRDs also lack the annotations of crds/kustomization.yaml, so applying them would end their protection.
 - target: {kind: CustomResourceDefinition}
-  patch: '{apiVersion: v1, kind: any, metadata: {name: any, labels: {app.kubernetes.io/part-of: tekton-pipelines}}}'
+  patch: |
+    apiVersion: v1
+    kind: any
+    metadata:
+      name: any
+      labels: {app.kubernetes.io/part-of: tekton-pipelines}
+      annotations:
+        argocd.argoproj.io/sync-options: Prune=false,Delete=false
+        helm.sh/resource-policy: keep
+        kustomize.toolkit.fluxcd.io/prune: disabled
 # Tekton validates a run's whole spec on each status write. It would reject a run that started without it: one that only Millrace
 # accepts, or one that got no defaults because no webhook was running. Millrace's updates change no part of a spec but its status.
 - patch: |

@@ -93,6 +93,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	b.succeeds("team-b", "named")
 	b.checkTektonsWrites()
 	b.checkUsersMistakes()
+	b.checkOutage()
 
 	b.follow(trialSection, "get pipelineruns")
 	b.follow(trialSection, "engine-")
@@ -125,6 +126,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 
 	b.applyFullTooEarly()
 	b.untouched("team-b", "after")
+	b.follow("With Flux or Argo CD", "annotate")
 	b.follow(replaceSection, "kubectl")
 	b.succeeds("team-b", "after")
 	b.wantConversionBy("millrace-webhook/convert")
@@ -187,4 +189,26 @@ func (b besideTest) checkUsersMistakes() {
 		b.wantRejected(shell(b.t, b.dir, "kubectl -n team-a label "+command), message)
 	}
 	sh(b.t, b.dir, "kubectl -n team-a label pipelinerun labelled other=label")
+}
+
+// checkOutage stops Millrace. A run that is meant for Millrace must then be rejected, because Tekton would execute it.
+func (b besideTest) checkOutage() {
+	b.t.Helper()
+	const kubectl, dryRun = "kubectl -n tekton-pipelines ", "--dry-run=server"
+	sh(b.t, b.dir, kubectl+"scale deployment/millrace-controller --replicas=0; "+kubectl+"delete pods -l app.kubernetes.io/name=millrace")
+	withMetadata := func(template, metadata string) string {
+		return strings.NewReplacer("{name: NAME}", "{name: outage, "+metadata+"}", "NAME", "outage").Replace(template)
+	}
+	for _, template := range []string{b.templates.taskRun, b.templates.pipelineRun} {
+		b.wantRejected(b.create("team-a", dryRun, withMetadata(template, "")), "retry-when-millrace-is-ready")
+		copied := "annotations: {results.tekton.dev/record: a}"
+		b.wantRejected(b.create("team-b", dryRun, withMetadata(template, copied+", labels: {millrace.dev/engine: millrace}")), "would overwrite the record")
+		b.mustCreate(dryRun, withMetadata(template, copied))
+		if child := b.create("team-a", dryRun+" --as="+tekton, withMetadata(template, "")); child.err != nil {
+			b.t.Errorf("a child of Tekton's run was rejected: %s", child.stderr)
+		}
+	}
+	b.wantRejected(b.create("team-b", dryRun, withMetadata(b.templates.pipelineRun, "annotations: {millrace.dev/rerun-of: a}")), "rerun-when-millrace-is-ready")
+	sh(b.t, b.dir, kubectl+"scale deployment/millrace-controller --replicas=1; "+kubectl+"rollout status deployment/millrace-controller")
+	b.awaitEngine("team-a", crds.EngineMillrace)
 }

@@ -14,6 +14,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
     {{- with $keys }}
 data:
       {{- range $key, $value := . }}

@@ -127,21 +127,11 @@ func copyAsComponent(to, from string) error {
 }
 
 // forHelm adapts objects for the Helm chart, and inserts namespacePlaceholder. It drops the release's Namespace, which must exist before the install.
-// It annotates CRDs and other Namespaces so that an uninstall keeps them, because deleting them would also delete runs or settings.
 func forHelm(objects []object) (kept []any) {
 	for _, o := range objects {
 		metadata, _ := o["metadata"].(object)
 		if o["kind"] == "Namespace" && metadata["name"] == defaultNamespace {
 			continue
-		}
-		if o["kind"] == "Namespace" || o["kind"] == "CustomResourceDefinition" {
-			annotations, _ := metadata["annotations"].(object)
-			if annotations == nil {
-				annotations = object{}
-			}
-			annotations["helm.sh/resource-policy"] = "keep"
-			annotations["argocd.argoproj.io/sync-options"] = "Prune=false,Delete=false" // Argo CD deletes objects without Helm, so it needs its own annotation
-			metadata["annotations"] = annotations
 		}
 		kept = append(kept, replaceNamespace(o, false))
 	}

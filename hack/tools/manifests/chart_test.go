@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -77,8 +76,7 @@ func byName(t *testing.T, streams ...[]byte) map[string]object {
 	return found
 }
 
-// The chart must match the kustomize overlays, with two exceptions. It omits the release's Namespace, and annotates the objects that an
-// uninstall must keep.
+// The chart must match the kustomize overlays, except that it omits the release's Namespace.
 func (c chartTest) checkEqualsOverlays(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.CopyFS(filepath.Join(dir, "migrated"), os.DirFS(filepath.Join(manifestsDir, "components", "migrated"))))
@@ -86,7 +84,11 @@ func (c chartTest) checkEqualsOverlays(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte("{resources: [single.yaml], components: [migrated]}"), 0o644))
 	migrated, err := runKustomize(dir)
 	must(t, err)
-	keep := map[string]string{"helm.sh/resource-policy": "keep", "argocd.argoproj.io/sync-options": "Prune=false,Delete=false"}
+	for _, settings := range of[corev1.ConfigMap](decoded(t, "settings", c.render(t, defaultNamespace, "{settings: {feature-flags: {coschedule: disabled}}}"))) {
+		if settings.Name != "pipelines-info" {
+			checkKept(t, "the chart", settings)
+		}
+	}
 	for values, overlays := range map[string][][]byte{
 		"{}":               {c.overlays["single"]},
 		"{migrated: true}": {migrated},
@@ -96,13 +98,6 @@ func (c chartTest) checkEqualsOverlays(t *testing.T) {
 	} {
 		want := byName(t, overlays...)
 		delete(want, "Namespace/tekton-pipelines")
-		for _, o := range want {
-			if o["kind"] == "CustomResourceDefinition" || o["kind"] == "Namespace" {
-				u, annotations := unstructured.Unstructured{Object: o}, maps.Clone(keep)
-				maps.Copy(annotations, u.GetAnnotations())
-				u.SetAnnotations(annotations)
-			}
-		}
 		if diff := gocmp.Diff(want, byName(t, c.render(t, defaultNamespace, values))); diff != "" {
 			t.Errorf("with the values %s (-overlay +chart):\n%s", values, diff)
 		}

@@ -152,6 +152,8 @@ func TestRenderedOverlaysAreValid(t *testing.T) {
 	t.Run("DashboardRolesMatchOurs", func(t *testing.T) { dashboardRolesMatchOurs(t, in) })
 	t.Run("MigrationKeepsMetricsAndCacheRoles", func(t *testing.T) { migrationKeepsMetricsAndCacheRoles(t, in) })
 	t.Run("ApplyResetsNoSettings", func(t *testing.T) { applyResetsNoSettings(t, in) })
+	t.Run("CRDsAndNamespacesAreNeverPruned", func(t *testing.T) { checkNeverPruned(t, in) })
+	t.Run("TrialFailsClosed", func(t *testing.T) { checkTrialFailsClosed(t, in) })
 	t.Run("RunsOnLinuxWithAnyUID", func(t *testing.T) { runsOnLinuxWithAnyUID(t, in) })
 	t.Run("AggregatedRolesCoverTektonResources", func(t *testing.T) { checkAggregatedRoles(t, in) })
 	t.Run("DebugAccountCanOnlyReadDebugEndpoints", func(t *testing.T) { checkDebugAccount(t, in) })

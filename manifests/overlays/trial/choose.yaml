@@ -1,9 +1,11 @@
 # A run's engine is chosen once, when the run is created, so a namespace's label can change at any time.
-# Each controller's own children inherit their parent's engine. While Millrace is down, new runs go to Tekton.
+# Each controller's own children inherit their parent's engine.
+# While Millrace is down, the API server rejects the runs that are meant for Millrace. Tekton would execute them without masking
+# or concurrency groups. The rejection quotes only the webhook's name, so the name gives the fix.
 - op: replace
   path: /webhooks
   value:
-  - name: millrace.engine.millrace.dev
+  - name: retry-when-millrace-is-ready.engine.millrace.dev
     clientConfig:
       service: {name: millrace-webhook, namespace: tekton-pipelines, path: /engine/millrace, port: 443}
     namespaceSelector:
@@ -16,7 +18,7 @@
     rules:
     - {apiGroups: [tekton.dev], apiVersions: [v1, v1beta1], resources: [taskruns, pipelineruns], operations: [CREATE], scope: Namespaced}
     admissionReviewVersions: [v1]
-    failurePolicy: Ignore
+    failurePolicy: Fail
     timeoutSeconds: 5
     sideEffects: None
   # A copy of a Millrace run, such as one from the Dashboard, has the label too.
@@ -45,7 +47,7 @@
     timeoutSeconds: 5
     sideEffects: None
   # A rerun of one of Tekton's runs has no label to keep.
-  - name: rerun.engine.millrace.dev
+  - name: rerun-when-millrace-is-ready.engine.millrace.dev
     clientConfig:
       service: {name: millrace-webhook, namespace: tekton-pipelines, path: /engine/millrace, port: 443}
     namespaceSelector:
@@ -60,7 +62,7 @@
     rules:
     - {apiGroups: [tekton.dev], apiVersions: [v1, v1beta1], resources: [pipelineruns], operations: [CREATE], scope: Namespaced}
     admissionReviewVersions: [v1]
-    failurePolicy: Ignore
+    failurePolicy: Fail
     timeoutSeconds: 5
     sideEffects: None
   # Pipelines-as-Code could report the spec.status Cancelled as a success.
