@@ -5,7 +5,6 @@ kind: PipelineRun
 metadata:
   name: release
   annotations:
-    millrace.dev/mask-secrets: "true"
     millrace.dev/keep-failed-log: "true"
 spec:
   pipelineSpec:

@@ -13,7 +13,6 @@ metadata:
     millrace.dev/concurrency-policy: cancel-in-progress
     millrace.dev/keep-failed-log: "true"
     millrace.dev/step-failure-reason: Failed
-    millrace.dev/mask-secrets: "true"
 spec:
   workspaces:
   - name: source

@@ -37,7 +37,7 @@ apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:
   name: ` + name + `
-  annotations: {millrace.dev/cache-repository: ` + s.host + `/` + s.ns + `, millrace.dev/cache: "leak=/leak, fine=/fine", millrace.dev/mask-secrets: "true"}
+  annotations: {millrace.dev/cache-repository: ` + s.host + `/` + s.ns + `, millrace.dev/cache: "leak=/leak, fine=/fine"}
 spec:
   taskSpec:
     steps:

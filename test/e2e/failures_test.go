@@ -19,7 +19,7 @@ apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:
   name: r
-  annotations: {millrace.dev/prestart: "true", millrace.dev/mask-secrets: "true", millrace.dev/keep-failed-log: "true"}
+  annotations: {millrace.dev/prestart: "true", millrace.dev/keep-failed-log: "true"}
 spec:
   pipelineSpec:
     tasks:
@@ -49,7 +49,7 @@ spec:
 // The containers that move a workspace and a cache run beside the step. The kept log and the usage are those of the step's last attempt.
 func (s registrySpace) failureOutlivesItsPod(cli string) {
 	const options = `millrace.dev/prestart: shared-files, millrace.dev/cache: "test: out=/out", ` +
-		`millrace.dev/mask-secrets: "true", millrace.dev/keep-failed-log: "true"`
+		`millrace.dev/keep-failed-log: "true"`
 	s.create(s.pipelineRun("r", options, fileTask("clone", "", "echo broken >source")+
 		fileTask("test", "runAfter: [clone], retries: 1", "echo attempt $(context.task.retry-count) is `cat source` >&2; exit 3"), ""))
 	s.untilPipelineRun("r", "Failed")

@@ -117,6 +117,7 @@ func (s space) rerunNamesTheEarlierUpload(cli string) {
 		s.t.Errorf("the warning is not both before and after the log:\n%s", out)
 	}
 	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].name}"), s.field("pipelineruns", "{.items[*].metadata.name}"))
+	s.expectOutput(s.must("get", "pipelineruns", "-o", marks), strings.Repeat("source=failed ", 2))
 }
 
 func (s space) cloneInTheClusterIsNoSuccess(cli string) {

@@ -111,8 +111,7 @@ spec:
 	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].kind}"), "PipelineRun")
 
 	name := s.field("pipelineruns", "{.items[0].metadata.name}")
-	s.expectExit(exec.CommandContext(s.t.Context(), cli, "rerun", "-n", s.ns, name, "--failed"), 0)
-	s.expectOutput(s.must("get", "pipelineruns", "-o", marks), strings.Repeat("source=failed ", 2))
+	s.expectParts(s.cliOutput(cli, 1, "rerun", name, "--failed"), "use millrace run to upload your files again") // the failed tasks have changed the upload
 }
 
 func (s space) remoteTaskWorksOnARootOnlyVolume(cli string) {

@@ -23,7 +23,7 @@ const maskedRuns = `
 ---
 apiVersion: tekton.dev/v1
 kind: Task
-metadata: {name: leak, annotations: {millrace.dev/mask-secrets: "true"}}
+metadata: {name: leak}
 spec:
   workspaces: [{name: secret}, {name: projected}]
   volumes: [{name: volume, secret: {secretName: volume}}, {name: subpath, secret: {secretName: subpath}}]
@@ -95,10 +95,9 @@ func TestEachKindOfSecretIsMaskedInEachEncoding(t *testing.T) {
 	s.create(maskedRuns)
 	s.untilPipelineRun("masked", "Failed")
 
-	const leftOut = "entrypoint: not masked, because the value is too short or too common: /tekton/creds-secrets/git/username"
 	kinds := slices.Concat(opaque, []string{"git", "ssh", "registry", "registered"})
 	want := slices.Concat(slices.Repeat([]string{"plain ***", "trace : '***'", "base64 ***", "url ***", "json ***"}, len(kinds)),
-		[]string{leftOut, "https://git:***@git.example.com", "***", "from-a-configmap", "account ***"})
+		[]string{"https://git:***@git.example.com", "***", "from-a-configmap", "account ***"})
 	lines := func(step string) []string { // sorted, because stdout and stderr have no fixed order
 		return slices.Sorted(strings.SplitSeq(strings.TrimSpace(s.must("logs", "masked-leak-pod", "-c", step)), "\n"))
 	}
@@ -130,7 +129,7 @@ func TestMaskingHidesInnerCredentialsAndSecretPaths(t *testing.T) {
 	}) + `---
 apiVersion: tekton.dev/v1
 kind: TaskRun
-metadata: {name: inner, annotations: {millrace.dev/mask-secrets: "true"}}
+metadata: {name: inner}
 spec:
   taskSpec:
     volumes: [{name: inner, secret: {secretName: inner}}]
@@ -152,7 +151,7 @@ func TestRotatedSecretIsMasked(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(secretYAML("token", "Opaque", "", map[string]string{"value": "first-value"}) + `---
-{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: rotate, annotations: {millrace.dev/mask-secrets: "true"}}, spec: {
+{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: rotate}, spec: {
   workspaces: [{name: w, secret: {secretName: token}}], taskSpec: {workspaces: [{name: w}], steps: [{name: print, image: bash, script: '
     old=$(cat /workspace/w/value); echo "old $old";
     until grep -q second /workspace/w/value; do sleep 0.1; done; echo "new $(cat /workspace/w/value), old $old"'}]}}}`)
@@ -169,17 +168,42 @@ func TestRotatedSecretIsMasked(t *testing.T) {
 	require.Equal(t, strings.TrimSpace(s.must("logs", "rotate-pod")), "old ***\nnew ***, old ***")
 }
 
-func TestStepDoesNotRunWithASecretThatCannotBeMasked(t *testing.T) {
+// Each step and sidecar passes without masking. The file of the Secret "token" is readable only by root.
+func TestMaskingFailsNoStepOrSidecar(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	s.create(secretYAML("token", "Opaque", "", map[string]string{"value": "first-value"}) + `---
-{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: unreadable, annotations: {millrace.dev/mask-secrets: "true"}}, spec: {
-  workspaces: [{name: w, secret: {secretName: token, defaultMode: 256}}], taskSpec: {workspaces: [{name: w}], steps: [
-    {name: confined, image: bash, script: echo ran, securityContext: {runAsUser: 1000, allowPrivilegeEscalation: false}},
-    {name: may-sudo, image: bash, script: echo ran, securityContext: {runAsUser: 1000}}]}}}`)
-	s.completes("taskrun/unreadable", "", `"step-may-sudo" exited with code 1`)
-	require.Equal(t, strings.TrimSpace(s.must("logs", "unreadable-pod", "-c", "step-confined")), "ran")
-	log := s.must("logs", "unreadable-pod", "-c", "step-may-sudo")
-	require.Contains(t, log, "cannot mask the secrets in /workspace/w", "defaultMode or fsGroup", "not starting the step")
-	require.Equal(t, slices.Contains(strings.Fields(log), "ran"), false)
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: run}
+spec:
+  workspaces: [{name: w, secret: {secretName: token, defaultMode: 256}}]
+  taskSpec:
+    workspaces: [{name: w}]
+    volumes: [{name: shared, emptyDir: {}}]
+    sidecars:
+    - {name: terminal, image: busybox, stdin: true, tty: true, envFrom: &token [{secretRef: {name: token}}],
+       volumeMounts: &shared [{name: shared, mountPath: /s}],
+       command: [sh, -c, 'test -t 1 && test -t 2 && echo "terminal $value"; touch /s/terminal; exec sleep 600']}
+    - {name: default, image: busybox, envFrom: *token, volumeMounts: *shared, args: [sh, -c, 'echo "default $value"; touch /s/default; exec sleep 600']}
+    - {name: native, image: busybox, restartPolicy: Always, envFrom: *token, script: 'echo "native $value"; exec sleep 600'}
+    - {name: brief, image: busybox, envFrom: *token, script: 'printf "brief $value"'}
+    steps:
+    - {name: unreadable, image: busybox, script: echo ran, securityContext: {runAsUser: 1000}}
+    - name: small
+      image: busybox
+      computeResources: {limits: {memory: 24Mi}}
+      script: dd if=/dev/zero of=/dev/null bs=19M count=1 2>/dev/null; cat /workspace/w/value; echo
+    - name: background
+      image: busybox
+      volumeMounts: *shared
+      script: sleep 600 & until [ -e /s/terminal -a -e /s/default ]; do sleep 0.1; done; echo ran`)
+	s.completes("taskrun/run", "", "Succeeded")
+	for container, want := range map[string]string{
+		"step-unreadable": "ran", "step-small": "***", "step-background": "ran",
+		"sidecar-terminal": "terminal ***", "sidecar-default": "default ***", "sidecar-native": "native ***", "sidecar-brief": "brief ***",
+	} {
+		eventually(t, "the log of "+container, func() bool { return s.must("logs", "run-pod", "-c", container) != "" })
+		require.Equal(t, strings.TrimSpace(s.must("logs", "run-pod", "-c", container)), want)
+	}
 }

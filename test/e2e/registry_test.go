@@ -68,7 +68,8 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	for name, test := range map[string]func(registrySpace, string){
 		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
 		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared, "Tools": registrySpace.toolNamesWorkForAnyUser,
-		"Home": registrySpace.loginsInHomeStayInTheirPod,
+		"Secrets": registrySpace.secretsStayWhereStepsPutThem,
+		"Home":    registrySpace.loginsInHomeStayInTheirPod,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -11,7 +11,7 @@ import (
 )
 
 // explained holds the annotations with which the guide's example explains a failure.
-const explained = `millrace.dev/mask-secrets: "true", millrace.dev/keep-failed-log: "true", millrace.dev/step-failure-reason: Failed, `
+const explained = `millrace.dev/keep-failed-log: "true", millrace.dev/step-failure-reason: Failed, `
 
 func TestCommentAndDescribeNameTheCause(t *testing.T) {
 	const fail = printToken + "; echo FAIL login; exit 1"

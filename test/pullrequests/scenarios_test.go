@@ -193,6 +193,7 @@ func TestNestedPipelineIsNotReportedOrDeleted(t *testing.T) {
 func TestTokenIsMasked(t *testing.T) {
 	const on, off = `millrace.dev/mask-secrets: "true"`, `millrace.dev/mask-secrets: "false"`
 	for name, c := range map[string]struct{ prefix, namespace, run, task, want string }{
+		"by default":         {want: "***"},
 		"by the run":         {run: on, want: "***"},
 		"by an inlined Task": {task: on, want: "***"},
 		"by the namespace":   {namespace: "true", want: "***"},
