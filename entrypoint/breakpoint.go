@@ -61,8 +61,8 @@ func (s stepRunner) pauseAtBreakpoint(breakpointName, script, suffix string, sig
 	return exit, false
 }
 
-// continuesAfterFailureInDebug reports whether debug mode lets the next step run after this step
-// failed. As in Tekton, it does unless this step was skipped or received a signal.
+// continuesAfterFailureInDebug reports whether the next step runs after a step with breakpoints has failed. That takes an onError
+// that continues, as without breakpoints. Tekton always runs the next step, which could deploy what has failed its tests.
 func (s stepRunner) continuesAfterFailureInDebug(exit stepExit) bool {
-	return s.debugDir != "" && !exit.signalled && exit.reason != reasonSkipped
+	return s.continueInDebug && !exit.signalled && exit.reason == ""
 }

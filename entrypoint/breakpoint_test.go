@@ -30,9 +30,20 @@ func TestDebugScriptsResumeOrFailAStepAtABreakpoint(t *testing.T) {
 			p.must(exec.Command(p.path("debug", "scripts", script)).Run())
 			equal(t, "exit status", step.exit(), c.status)
 			equal(t, "command ran", step.stdout.String() == "ran\n", c.ran)
-			p.sh("true").wantExit(0)
+			p.sh("true").wantExit(c.status) // the next step is skipped after a failure
 		})
 	}
+}
+
+func TestStepThatIsFailedAtABreakpointFollowsOnError(t *testing.T) {
+	p := newPod(t)
+	p.must(os.Mkdir(p.path("run", "0"), 0o777))
+	step := p.sh("exit 3", "-debug_dir", p.path("debug"), "-on_error", "continue").start()
+	step.waitUntilBlocked()
+	p.waitForFile("debug", "info", "0")
+	p.must(exec.Command(p.path("debug", "scripts", "debug-fail-continue")).Run())
+	equal(t, "exit status", step.exit(), 1)
+	p.sh("true").wantExit(0)
 }
 
 func TestSIGTERMFailsAStepThatIsPausedAtABreakpoint(t *testing.T) {

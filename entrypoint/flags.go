@@ -35,6 +35,7 @@ type stepRunner struct {
 	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
 
 	continueOnError    bool          // the next step runs after the command fails
+	continueInDebug    bool          // like continueOnError, for a step with breakpoints
 	ignoreExitCode     bool          // exit with 0 even if the command fails
 	timeout            time.Duration // 0 disables the timeout
 	compressionEnabled bool          // compress an oversized termination message
@@ -178,9 +179,10 @@ func parseStepFlags(args []string) (stepRunner, error) {
 			return s, err
 		}
 	}
-	if s.debugDir == "" { // in debug mode, the user decides at the breakpoint whether to continue
-		s.ignoreExitCode = onError == "continue"
-		s.continueOnError = s.ignoreExitCode || onError == "continueAndFail"
+	if continues := onError == "continue" || onError == "continueAndFail"; s.debugDir == "" {
+		s.ignoreExitCode, s.continueOnError = onError == "continue", continues
+	} else { // in debug mode, the user decides at the breakpoint whether the step has failed
+		s.continueInDebug = continues
 	}
 	s.command = commandFor(runtime.GOARCH, append([]string{entrypoint}, f.Args()...), archWords, *defaultWords)
 	return s, s.validate(onError)

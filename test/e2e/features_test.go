@@ -37,7 +37,8 @@ func TestArtifactsBreakpointsAndHermeticModeWork(t *testing.T) {
 		}
 	}
 	s.untilReason("debug", "StepFailed")
-	s.wantField("taskrun/debug", ".status.steps[*].terminated.exitCode", "0 1 0 1")
+	s.wantField("taskrun/debug", ".status.steps[*].terminated.exitCode", "0 1 0 1 1")
+	s.wantField("taskrun/debug", ".status.steps[4].terminationReason", "Skipped")
 
 	s.untilReason("hermetic", "Succeeded")
 
