@@ -8,6 +8,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -64,6 +65,21 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 // Lookup calls [Load] for a reference to a resolver.
 func Lookup[T any](ctx context.Context, s *Scope, kind string, ref crds.ResolverRef, find Finder[T]) (*T, Outcome, error) {
 	return Load(ctx, s, kind, Reference[T]{Remote: ref}, find)
+}
+
+// CacheFor returns the cache from which a run may read a Task, Pipeline or StepAction. For a new top-level run, that cache is empty,
+// so that the run reads from the API server: one command can edit a definition and create the run, whose watch event can arrive first.
+func CacheFor[T any](run Run, cache func(types.NamespacedName) (T, bool, error)) func(types.NamespacedName) (T, bool, error) {
+	if parent := metav1.GetControllerOfNoCopy(run); run.Succeeded().Reason != "" || parent != nil && parent.Kind == crds.KindPipelineRun {
+		return cache
+	}
+	return func(types.NamespacedName) (missing T, _ bool, _ error) { return missing, false, nil }
+}
+
+// A Run is a TaskRun or a PipelineRun.
+type Run interface {
+	metav1.Object
+	Succeeded() crds.Condition
 }
 
 // A new run waits briefly for a missing Task or Pipeline, because `kubectl apply -f DIR` creates

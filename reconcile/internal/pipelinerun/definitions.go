@@ -94,10 +94,9 @@ func (p *Pass) recordResolutionIfPending(outcome resolution.Outcome) {
 	}
 }
 
-// GetTask reads a Task from the cache, or else from the API server. A Task that was created
-// together with its run may not be cached yet.
+// GetTask reads a Task that the run refers to.
 func (p *Pass) GetTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, unavailable, err error) {
-	task, unavailable, err = call.Find(ctx, key, p.r.parts.Caches.Task, p.API.GetTask)
+	task, unavailable, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Task), p.API.GetTask)
 	if err != nil {
 		err = fmt.Errorf("get Task: %w", err)
 	}
@@ -106,7 +105,7 @@ func (p *Pass) GetTask(ctx context.Context, key types.NamespacedName) (task *crd
 
 // GetPipeline is like GetTask, for a Pipeline.
 func (p *Pass) GetPipeline(ctx context.Context, key types.NamespacedName) (pipeline *crds.Pipeline, unavailable, err error) {
-	pipeline, unavailable, err = call.Find(ctx, key, p.r.parts.Caches.Pipeline, p.API.GetPipeline)
+	pipeline, unavailable, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Pipeline), p.API.GetPipeline)
 	if err != nil {
 		err = fmt.Errorf("get Pipeline: %w", err)
 	}

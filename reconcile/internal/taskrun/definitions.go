@@ -17,8 +17,7 @@ import (
 	"millrace/reconcile/resolution"
 )
 
-// observeTask loads the Task of a run that has no status.taskSpec yet. A new Task may reach its
-// cache after the run does, so a cache miss is confirmed with the API server.
+// observeTask loads the Task of a run that has no status.taskSpec yet.
 func (p *Pass) observeTask(ctx context.Context) error {
 	run := p.Run
 	if run.Status.TaskSpec != nil || run.IsDone() {
@@ -117,7 +116,7 @@ func (p *Pass) resolutionScope() *resolution.Scope {
 
 // getTask reads a Task. It returns notFound if the Task is missing or undecodable.
 func (p *Pass) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, notFound, err error) {
-	task, notFound, err = call.Find(ctx, key, p.r.parts.Caches.Task, p.API.GetTask)
+	task, notFound, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Task), p.API.GetTask)
 	if err != nil {
 		err = fmt.Errorf("get Task: %w", err)
 	}
@@ -125,7 +124,7 @@ func (p *Pass) getTask(ctx context.Context, key types.NamespacedName) (task *crd
 }
 
 func (p *Pass) getStepAction(ctx context.Context, key types.NamespacedName) (action *crds.StepAction, notFound, err error) {
-	action, notFound, err = call.Find(ctx, key, p.r.parts.Caches.StepAction, p.API.GetStepAction)
+	action, notFound, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.StepAction), p.API.GetStepAction)
 	if err != nil {
 		err = fmt.Errorf("get StepAction: %w", err)
 	}
