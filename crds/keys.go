@@ -6,6 +6,8 @@ package crds
 //
 // In the groups that start with "Users write", each key's comment is its entry in docs/reference/annotations.md.
 // After editing one, run make generate WHAT=annotations.
+//
+// Admission rejects a key that crds/validation/keys.go does not list. Add each key there that can be in the metadata of a run.
 
 // KeyPrefix starts the keys of Millrace's labels and annotations.
 const KeyPrefix = "millrace.dev/"
@@ -325,7 +327,8 @@ const (
 	// AnnotationSkipFinally holds a PipelineRun's UID. It makes the spec.status CancelledRunFinally act as Cancelled, which
 	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" and the webhook write it, and package pipelinerun reads it.
 	AnnotationSkipFinally = "millrace.dev/skip-finally"
-	// AnnotationCopied marks a user's copy of a run of Tekton Triggers, which keeps that run's labels. Package origin writes and reads it.
+	// AnnotationCopied marks a user's copy of a run, if it keeps the labels of Tekton Triggers or metadata that a new run may not have.
+	// "millrace rerun" writes it, and package origin reads it.
 	AnnotationCopied = "millrace.dev/copied"
 	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
 	// so a copy of that run does not. Package pipelinerun writes it, and package rerun reads it.

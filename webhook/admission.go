@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/crds/validation"
+	"millrace/internal/base/velero"
 )
 
 // admissionRequest holds the parts of an AdmissionReview that the webhook uses.
@@ -139,10 +140,24 @@ func (req admissionRequest) changesCheckedMetadata(o validation.Options) bool {
 	if json.Unmarshal(req.object, &updated) != nil || updated.DeletionTimestamp != nil || json.Unmarshal(req.oldObject, &old) != nil {
 		return false
 	}
-	for name, value := range updated.Annotations {
-		if before, ok := old.Annotations[name]; (!ok || before != value) && validation.ChecksAnnotation(name) {
+	return changesCheckedKey(updated.Annotations, old.Annotations) || changesCheckedKey(updated.Labels, old.Labels) ||
+		len(o.ChangedImmutableLabels(updated.Labels, old.Labels)) > 0
+}
+
+func changesCheckedKey(updated, old map[string]string) bool {
+	for key, value := range updated {
+		if before, ok := old[key]; (!ok || before != value) && validation.ChecksKey(key) {
 			return true
 		}
 	}
-	return len(o.ChangedImmutableLabels(updated.Labels, old.Labels)) > 0
+	return false
+}
+
+// optionsFor lets a new object keep the metadata of the stored object that it repeats. An update is compared with the old object instead.
+func (req admissionRequest) optionsFor(object any, o validation.Options) validation.Options {
+	if meta, ok := object.(metav1.Object); ok && !req.isUpdate {
+		o.Stored = o.Stored || validation.RepeatsStored(meta) || req.isNamedAfterSpec() // the controller has validated a remote definition
+		o.IgnoreInvalidAnnotations = o.IgnoreInvalidAnnotations || velero.Restored(meta)
+	}
+	return o
 }

@@ -146,7 +146,7 @@ func buildKindHandler[T any](
 			if err != nil {
 				return admissionResult{errs: append(current.Rejected, toFieldError(err))}
 			}
-			d.errs, d.warnings = validate(object, o)
+			d.errs, d.warnings = validate(object, req.optionsFor(object, o))
 			d.errs = slices.Concat(current.Rejected, conversion.Removed(current.raw), d.errs)
 			d.warnings = slices.Concat(current.Warnings, d.warnings, conversion.WithoutEffect(current.raw))
 			if req.isNamedAfterSpec() {
@@ -217,16 +217,27 @@ func countJSONValues(raw []byte) int {
 
 // existingErrorsToWarnings turns errors that predate an update into warnings.
 func (d *admissionResult) existingErrorsToWarnings(oldObjectErrs field.ErrorList) {
-	existing := map[string]bool{}
+	existing := map[string]int{}
 	for _, e := range oldObjectErrs {
-		existing[e.Error()] = true
+		existing[identify(e)]++
 	}
 	d.errs = slices.DeleteFunc(d.errs, func(e *field.Error) bool {
-		if existing[e.Error()] {
-			d.warnings = append(d.warnings, "already invalid before this update: "+e.Error())
+		id := identify(e)
+		if existing[id] == 0 {
+			return false
 		}
-		return existing[e.Error()]
+		existing[id]--
+		d.warnings = append(d.warnings, "already invalid before this update: "+e.Error())
+		return true
 	})
+}
+
+// identify returns the text by which an error is recognised after an update. An embedded task keeps its metadata if it moves in its list.
+func identify(e *field.Error) string {
+	if _, key, embedded := strings.Cut(e.Field, ".metadata."); embedded {
+		return key + ": " + e.ErrorBody()
+	}
+	return e.Error()
 }
 
 func (t kindTable) find(gvk schema.GroupVersionKind) (kindHandler, error) {

@@ -141,16 +141,6 @@ func TestUpdateKeepsObsoleteV1beta1FieldsThatAreAlreadyStored(t *testing.T) {
 	}
 }
 
-func TestUnknownAnnotationOnlyWarns(t *testing.T) {
-	const run = `{"apiVersion":"tekton.dev/v1","kind":"TaskRun","metadata":{"name":"r","annotations":{%s}},"spec":{"taskRef":{"name":"t"}}}`
-	const want = "warned: metadata.annotations[millrace.dev/retry]: unknown annotation has no effect: did you mean millrace.dev/retry-on?"
-	for _, r := range []review{{}, {operation: "UPDATE", old: fmt.Sprintf(run, "")}} {
-		if got := admitReview(t, fmt.Sprintf(run, `"millrace.dev/retry":"3"`), r); !strings.HasPrefix(got, want) {
-			t.Errorf("%s: got %s, want %s", r.operation, got, want)
-		}
-	}
-}
-
 func TestValidSampleManifestsAreAdmittedAndInvalidOnesRejected(t *testing.T) {
 	for _, c := range []struct{ file, verdict, want string }{
 		{"cpu-fraction", "stored", `"cpu":"100m"`},

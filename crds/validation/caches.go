@@ -14,20 +14,19 @@ import (
 	"millrace/internal/base/cachespec"
 )
 
-// warnAboutCache rejects only a misspelt tool. Earlier releases ran objects with the other mistakes, and a task also works without its cache.
-func (r *validationReport) warnAboutCache(kind, name, value string, fldPath *field.Path) {
+func (r *validationReport) validateCache(kind, name, value string, fldPath *field.Path) {
 	switch {
 	case name == crds.AnnotationCache:
-		r.warnAboutCacheEntries(value, fldPath)
+		r.validateCacheEntries(value, fldPath)
 	case name == crds.AnnotationCacheRepository && !IsRepository(value):
-		r.warnf(fldPath, "is ignored: use REGISTRY/PATH without a scheme or tag")
+		r.rejectIfNewf(fldPath, "the value is not a repository: use REGISTRY/PATH without a scheme or tag")
 	case name != crds.AnnotationCacheBranch:
 	case kind == crds.KindTask, kind == crds.KindPipeline:
 		r.warnf(fldPath, "counts only on the top-level run, and a run without its own saves no cache: move it to the run")
 	case fldPath.Root().String() != "metadata": // in taskRunSpecs
 		r.warnf(fldPath, "counts only on the top-level run: move it to the PipelineRun's metadata")
 	case strings.Contains(value, "$(params"):
-		r.warnf(fldPath, "params are not substituted here, so no cache is saved: write the branch's name")
+		r.rejectIfNewf(fldPath, "params are not substituted here, so no cache could be saved: write the branch's name")
 	}
 }
 
@@ -38,12 +37,12 @@ var (
 	homeInDir   = regexp.MustCompile(`/~(/|$)`)
 )
 
-func (r *validationReport) warnAboutCacheEntries(value string, fldPath *field.Path) {
+func (r *validationReport) validateCacheEntries(value string, fldPath *field.Path) {
 	caches, err := cachespec.Parse(value)
 	if errors.As(err, new(cachespec.UnknownToolError)) {
 		r.addInvalidf(fldPath, field.OmitValueType{}, "%v", err)
 	} else if err != nil {
-		r.warnf(fldPath, "%v", err)
+		r.rejectIfNewf(fldPath, "%v", err)
 	}
 	for _, c := range caches {
 		switch entry := c.Entry(); {
@@ -59,7 +58,7 @@ func (r *validationReport) warnAboutCacheEntries(value string, fldPath *field.Pa
 
 // CacheTasks returns a warning for each task that crds.AnnotationCache names and the pipeline lacks.
 func CacheTasks(annotations map[string]string, spec *crds.PipelineSpec) (warnings []string) {
-	caches, _ := cachespec.Parse(annotations[crds.AnnotationCache]) // warnAboutCache reports the error
+	caches, _ := cachespec.Parse(annotations[crds.AnnotationCache]) // validateCache reports the error
 	for _, c := range caches {
 		for _, name := range c.Tasks {
 			mayBe := func(t crds.PipelineTask) bool { return t.Name == name || t.PipelineRef != nil || t.PipelineSpec != nil }

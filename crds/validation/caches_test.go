@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-func TestOnlyAMisspeltToolMakesTheCacheAnnotationInvalid(t *testing.T) {
+func TestOnlyAMisspeltToolMakesAStoredCacheAnnotationUnusable(t *testing.T) {
 	for value, want := range map[string]string{
 		"go": "", "test: npm, a=/a": "", "npm=~/.npm": "",
 		"build:go": `as in "go, npm" or "build: go"`, "go;npm": "unknown tool", "[go, npm]": "unknown tool", "- go": "unknown tool",

@@ -3,12 +3,10 @@ package validation
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/fields"
 	"millrace/internal/retrymemory"
 )
 
@@ -21,23 +19,6 @@ func retryControls() []string {
 }
 
 func controls() []string { return slices.Concat(pipelineControls(), retryControls()) }
-
-// resemblesControl reports whether an annotation is a control, or was probably meant as one. Under
-// Tekton's prefix only a near match counts, because other tools define annotations there.
-func resemblesControl(annotation string) bool {
-	prefix, name, _ := strings.Cut(strings.ToLower(annotation), "/")
-	ours := strings.HasPrefix(prefix, "millrace") || fields.Resembles(prefix, "millrace.dev")
-	if !ours && prefix != crds.Group {
-		return false
-	}
-	controlWords := []string{"fast", "fail-on", "max", "matrix", "paral", "retr", "backoff", "memory"}
-	if prefix == "millrace.dev" && slices.ContainsFunc(controlWords, func(word string) bool { return strings.Contains(name, word) }) {
-		return true
-	}
-	return slices.ContainsFunc(controls(), func(control string) bool {
-		return fields.Resembles(name, strings.ReplaceAll(strings.TrimPrefix(control, crds.KeyPrefix), "-", ""))
-	})
-}
 
 func (r *validationReport) validateControl(kind, name, value string, fldPath *field.Path) {
 	var err error

@@ -11,6 +11,7 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 	r := &validationReport{Options: o}
 	spec, fldPath := &run.Spec, field.NewPath("spec")
 	r.validateMetadata(&run.ObjectMeta)
+	r.validateAnnotations(crds.KindCustomRun, run.Annotations, nil)
 	switch {
 	case spec.CustomRef == nil && spec.CustomSpec == nil:
 		r.addRequiredf(fldPath.Child("customRef"), "specify customRef or customSpec")
@@ -20,6 +21,7 @@ func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings [
 		r.validateCustomRunKind(spec.CustomRef.APIVersion, spec.CustomRef.Kind, fldPath.Child("customRef"))
 	default:
 		r.validateCustomRunKind(spec.CustomSpec.APIVersion, spec.CustomSpec.Kind, fldPath.Child("customSpec"))
+		r.validateEmbeddedMetadata(crds.KindCustomRun, &spec.CustomSpec.Metadata, fldPath.Child("customSpec"))
 	}
 	r.validateCustomRunStatus(spec, fldPath)
 	r.validateParams(spec.Params, fldPath.Child("params"))

@@ -29,7 +29,10 @@ type Options struct {
 	CheckResolver func(name string) error
 	// Strict turns "the run will fail" warnings into errors. The reconcilers set it.
 	Strict bool
-	// IgnoreInvalidAnnotations accepts invalid values of Millrace's annotations; see [InFlight].
+	// Stored is set if an earlier release may have accepted the object's metadata; see [RepeatsStored]. The mistakes that such a
+	// release ran with, such as an unknown key under Millrace's prefix, are then only warnings.
+	Stored bool
+	// IgnoreInvalidAnnotations implies Stored, and accepts all invalid values of Millrace's annotations; see [InFlight].
 	IgnoreInvalidAnnotations bool
 	// Remote is set for a Task, Pipeline or StepAction that came from a resolver. Validation then accepts three things that admission rejects but that
 	// work at run time: an object param without properties, a dotted param name without brackets, and a literal volume name in a StepAction.

@@ -24,6 +24,7 @@ func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 
 // PipelineSpec validates a run's embedded or resolved pipeline, which may use undeclared params.
 func PipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path, o Options) (field.ErrorList, []string) {
+	o.Stored = true
 	r := &validationReport{Options: o}
 	r.validatePipelineSpec(spec, fldPath)
 	return r.errorsAndWarnings()

@@ -28,7 +28,7 @@ func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnin
 // RunningPipelineRun validates a run in the reconciler, before the run starts, with Options.Strict
 // set. It does not check the run's pipeline; use [PipelineSpec] for that.
 func RunningPipelineRun(run *crds.PipelineRun, o Options) field.ErrorList {
-	o.Strict = true
+	o.Strict, o.Stored = true, true
 	r := &validationReport{Options: o}
 	r.validatePipelineRun(run)
 	return r.errs
@@ -108,10 +108,7 @@ func (r *validationReport) validateTaskRunSpecs(spec *crds.PipelineRunSpec, fldP
 	for i, override := range spec.TaskRunSpecs {
 		fldPath := fldPath.Index(i)
 		r.validateBetaOverrides(len(override.StepSpecs), len(override.SidecarSpecs), override.ComputeResources != nil, fldPath)
-		if override.Metadata != nil {
-			r.validateAnnotations(crds.KindTaskRun, override.Metadata.Annotations, fldPath)
-			r.warnAboutLabels(override.Metadata.Labels, fldPath)
-		}
+		r.validateEmbeddedMetadata(crds.KindTaskRun, override.Metadata, fldPath)
 		r.validateOverrides(override.StepSpecs, override.SidecarSpecs, override.ComputeResources != nil, fldPath)
 		r.validatePodTemplate(override.PodTemplate, fldPath.Child("podTemplate"))
 		r.validateTimeout(override.Timeout, fldPath.Child("timeout"))

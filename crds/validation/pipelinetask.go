@@ -100,8 +100,7 @@ func (r *validationReport) validateTaskRef(ref *crds.TaskRef, fldPath *field.Pat
 }
 
 func (r *validationReport) validateEmbeddedTask(t *crds.EmbeddedTask, fldPath *field.Path) {
-	r.validateAnnotations(crds.KindTask, t.Metadata.Annotations, fldPath)
-	r.warnAboutLabels(t.Metadata.Labels, fldPath)
+	r.validateEmbeddedMetadata(crds.KindTask, &t.Metadata, fldPath)
 	if t.APIVersion != "" {
 		r.rejectRetryPolicy(t.Metadata.Annotations, fldPath)
 	}

@@ -12,7 +12,8 @@ import (
 
 func TestRetryMemoryIsReportedIfItIsInvalidOrCannotTakeEffect(t *testing.T) {
 	const valid, path = "millrace.dev/retry-memory: max=1Gi", "metadata.annotations[millrace.dev/retry-memory]: "
-	const retried, typo = "retries: 1, taskRef: {name: t}", "]: unknown annotation has no effect: did you mean millrace.dev/retry-memory?]"
+	const retried, typo = "retries: 1, taskRef: {name: t}", "]: Forbidden: unknown annotation: did you mean millrace.dev/retry-memory? " +
+		"For a key of your own, use another prefix] []"
 	for _, test := range []struct{ annotations, task, want string }{
 		{valid, retried, "[] []"},
 		{valid, "pipelineRef: {name: nested}", "[] []"},
@@ -27,8 +28,8 @@ func TestRetryMemoryIsReportedIfItIsInvalidOrCannotTakeEffect(t *testing.T) {
 			"millrace.dev/retry-memory: 4Gi", retried,
 			"[" + path + `Invalid value: "4Gi": "4Gi" does not set max or factor; write "max=4Gi", or "max=4Gi, factor=1.5"] []`,
 		},
-		{"millrace.dev/retry-mem: max=1Gi", retried, "[] [metadata.annotations[millrace.dev/retry-mem" + typo},
-		{"millrace.dev/oom-memory: max=1Gi", retried, "[] [metadata.annotations[millrace.dev/oom-memory" + typo},
+		{"millrace.dev/retry-mem: max=1Gi", retried, "[metadata.annotations[millrace.dev/retry-mem" + typo},
+		{"millrace.dev/oom-memory: max=1Gi", retried, "[metadata.annotations[millrace.dev/oom-memory" + typo},
 	} {
 		var pipeline crds.Pipeline
 		if err := yaml.UnmarshalStrict(fmt.Appendf(nil, "{metadata: {annotations: {%s}}, spec: {tasks: [{name: a, %s}]}}", test.annotations, test.task),

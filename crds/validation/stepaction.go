@@ -15,11 +15,7 @@ func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warni
 	fldPath := field.NewPath("spec")
 	spec := &action.Spec
 	r.validateMetadata(&action.ObjectMeta)
-	for _, name := range knownAnnotations() {
-		if _, ok := action.Annotations[name]; ok {
-			r.warnf(annotationPath(nil, name), "has no effect on a StepAction: move it to the Task, the Pipeline or the run")
-		}
-	}
+	r.validateAnnotations(crds.KindStepAction, action.Annotations, nil)
 	if spec.Image == "" {
 		r.addRequiredf(fldPath.Child("image"), "specify the image to run")
 	}

@@ -38,7 +38,7 @@ func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []str
 // RunningTaskRun validates a run in the reconciler, before the run starts, with Options.Strict set.
 // It does not check the run's task; use [ResolvedTask] for that.
 func RunningTaskRun(run *crds.TaskRun, o Options) field.ErrorList {
-	o.Strict = true
+	o.Strict, o.Stored = true, true
 	r := &validationReport{Options: o}
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateTaskRunSpec(&run.Spec, field.NewPath("spec"))

@@ -15,6 +15,7 @@ func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.
 	r := &validationReport{Options: o}
 	spec, fldPath := policy.Spec, field.NewPath("spec")
 	r.validateMetadata(&policy.ObjectMeta)
+	r.validateAnnotations(crds.KindVerificationPolicy, policy.Annotations, nil)
 	if len(spec.Resources) == 0 {
 		r.addRequiredf(fldPath.Child("resources"), "specify at least one pattern")
 	}

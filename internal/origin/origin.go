@@ -121,8 +121,8 @@ const (
 // pullRequestName matches the values of crds.AnnotationCacheBranch that the manual gives for a pull request.
 var pullRequestName = regexp.MustCompile(`^(pr-)?\d+$`)
 
-// isCopy reports whether a run says that a user copied it from another, whose labels of Tekton Triggers it keeps.
-func isCopy(run metav1.Object) bool {
+// IsCopy reports whether a run says that a user copied it from another, whose metadata it keeps.
+func IsCopy(run metav1.Object) bool {
 	annotations := run.GetAnnotations()
 	return annotations[crds.AnnotationCopied] != "" || annotations[crds.AnnotationRerunOf] != "" || run.GetLabels()[crds.LabelDashboardRerunOf] != ""
 }
@@ -133,7 +133,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	branch, named := run.GetAnnotations()[crds.AnnotationCacheBranch]
 	_, triggered := run.GetLabels()[labelEventListener]
 	creator := User
-	if triggered && !isCopy(run) {
+	if triggered && !IsCopy(run) {
 		creator = Triggers
 	}
 	var o Origin

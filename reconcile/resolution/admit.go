@@ -50,7 +50,7 @@ func Supplied(params crds.Params, workspaces []crds.WorkspaceBinding) map[string
 
 // validateDefinition checks a resolved Task, Pipeline or StepAction with the admission webhook's rules. A validation error
 // becomes a warning if it does not keep this run from using the definition.
-func (s *Scope) validateDefinition(kind string, definition any, supplied map[string]bool) error {
+func (s *Scope) validateDefinition(kind, resolver string, definition any, supplied map[string]bool) error {
 	if s.Rules == nil {
 		return nil
 	}
@@ -60,6 +60,8 @@ func (s *Scope) validateDefinition(kind string, definition any, supplied map[str
 		lenient := *s.Rules
 		lenient.Remote, lenient.Supplied = true, supplied
 		lenient.IgnoreInvalidAnnotations = metav1.GetControllerOfNoCopy(s.Run) != nil && validation.InFlight(s.Run)
+		run, isRun := s.Run.(interface{ HasStarted() bool })
+		lenient.Stored = resolver == ClusterResolver || isRun && run.HasStarted() || validation.RepeatsStored(s.Run)
 		if fatal, _ := validateAsStored(definition, lenient); len(fatal) > 0 {
 			return fmt.Errorf("%w %.253s: %s", ErrInvalid, metadataOf(definition).GetName(), summarize(fatal))
 		}
@@ -83,13 +85,16 @@ func validateAsStored(definition any, rules validation.Options) (field.ErrorList
 	}
 }
 
-// warnAboutInvalidAnnotations warns about the definition's invalid annotations, which the run does not inherit (see [Inherited]).
+// warnAboutInvalidAnnotations warns about a stored definition's unknown keys, and about its invalid annotations, which the run does not
+// inherit (see [Inherited]).
 func (s *Scope) warnAboutInvalidAnnotations(kind string, definition any) {
 	annotations := maps.Clone(metadataOf(definition).GetAnnotations())
 	delete(annotations, crds.AnnotationMaskSecrets) // never ignored
-	if errs := validation.Annotations(kind, annotations); len(errs) > 0 && kind != crds.KindStepAction {
-		s.warn(kind, definition, []string{"the run ignores " + summarize(errs)})
+	warnings := validation.UnknownKeys(metadataOf(definition))
+	if errs := validation.Annotations(kind, annotations); len(errs) > 0 {
+		warnings = append(warnings, "the run ignores "+summarize(errs))
 	}
+	s.warn(kind, definition, warnings)
 }
 
 func (s *Scope) warn(kind string, definition any, warnings []string) {

@@ -53,7 +53,7 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 		s.warnAboutInvalidAnnotations(kind, definition)
 		return definition, out, nil
 	}
-	if out.Err = s.validateDefinition(kind, definition, ref.Supplied); out.Err != nil {
+	if out.Err = s.validateDefinition(kind, ref.Remote.Resolver, definition, ref.Supplied); out.Err != nil {
 		return nil, out, nil //nolint:nilerr // the error fails the run, not the reconcile
 	}
 	if out.Verdict, err = s.verifyDocument(ctx, *out.Document); err != nil || out.Rejected != nil {

@@ -85,7 +85,7 @@ func TestRemoteDefinitionWithHarmlessMistakesLoadsWithAWarning(t *testing.T) {
 		{"v1", "Task", "spec: {steps: [{image: first, image: last}]}", `"steps":[{"image":"last"}]`, `the key "image" replaces`},
 		{"v1", "Task", "spec: {steps: [{image: x}]}\n---\nkind: TaskRun", `"steps":[{"image":"x"}]`, "a second YAML document"},
 		{"v1", "Task", "spec: {workspaces: [{name: w}], steps: [{image: x, workspaces: [{name: w, mountpath: /w}]}]}", `"mountPath":"/w"`, ""},
-		{"v1", "Task", "metadata: {annotations: {millrace.dev/retry: a}}\nspec: {steps: [{image: x}]}", `"image":"x"`, "did you mean millrace.dev/retry-on?"},
+		{"v1", "Task", "metadata: {annotations: {tekton.dev/retry-on: a}}\nspec: {steps: [{image: x}]}", `"image":"x"`, "did you mean millrace.dev/retry-on?"},
 		{"v1", "Task", "spec: {steps: [{image: $(params.passed)}]}", `"image":"$(params.passed)"`, "non-existent variable"},
 		{"v1", "Task", "spec: {params: [{name: a.b}], steps: [{image: $(params.a.b)}]}", `"image":"$(params.a.b)"`, "needs brackets"},
 		{"v1", "Pipeline", "spec: {tasks: [{name: a, taskRef: {name: t}, params: [{name: p, value: $(params.passed)}], workspaces: [{name: bound}]}]}",
@@ -103,6 +103,20 @@ func TestRemoteDefinitionWithHarmlessMistakesLoadsWithAWarning(t *testing.T) {
 		if !strings.Contains(got, c.want) || !strings.Contains(warnings, c.warning) || (warnings == "") != (c.warning == "") {
 			t.Errorf("%s\ngot  %s with %q\nwant %s with %q", c.body, got, warnings, c.want, c.warning)
 		}
+	}
+}
+
+func TestUnknownKeyOnARemoteTaskFailsOnlyARunThatHasNotStarted(t *testing.T) {
+	s := scopeWith("{apiVersion: tekton.dev/v1, kind: Task, metadata: {annotations: {millrace.dev/mask-secret: 'true'}}, spec: {steps: [{image: x}]}}")
+	const hint = "did you mean millrace.dev/mask-secrets?"
+	if got, _ := loadRemote[crds.Task](t, s, crds.KindTask); !strings.Contains(got, hint) {
+		t.Errorf("a new run: got %s", got)
+	}
+	started := &crds.PipelineRun{}
+	started.Namespace, started.Status.StartTime = s.Run.GetNamespace(), new(metav1.Now())
+	s.Run = started
+	if got, warnings := loadRemote[crds.Task](t, s, crds.KindTask); !strings.Contains(got, `"image":"x"`) || !strings.Contains(warnings, hint) {
+		t.Errorf("a started run: got %s with %q", got, warnings)
 	}
 }
 

@@ -146,6 +146,8 @@ func TestRunWithMisspelledFieldFailsEvenIfWebhookIsDown(t *testing.T) {
 	s.expectFailure("pipelinerun/pipeline", "spec.tasks[1].runafter")
 	s.expectFailure("pipelinerun/task", "spec.steps[0].whne")
 	s.expectFailure("taskrun/task", "spec.steps[0].whne")
+	s.create(misspeltMaskingRun)
+	s.expectFailure("taskrun/login", "did you mean millrace.dev/mask-secrets?")
 	if pods := s.must("get", "pods", "-o", "name"); pods != "" {
 		t.Errorf("a failed run started %s", pods)
 	}

@@ -40,7 +40,7 @@ func TestEditsOfAPendingRunTakeEffect(t *testing.T) {
 	t.Parallel()
 	s := newSpace(t)
 	const task = `taskSpec: {params: [{name: v}], steps: [{name: s, image: busybox, command: [test, $(params.v), =, approved]}]}`
-	const draft, metadata = "params: [{name: v, value: draft}], ", `r, annotations: {millrace.dev/retry: "3"}`
+	const draft, metadata = "params: [{name: v, value: draft}], ", "r"
 	s.create(runYAML("TaskRun", metadata, "status: TaskRunPending, "+draft+task) +
 		runYAML("PipelineRun", metadata, "status: PipelineRunPending, "+draft+"pipelineSpec: {params: [{name: v}], tasks: [{name: a, "+task+"}]}"))
 	for _, kind := range []string{"TaskRun", "PipelineRun"} {

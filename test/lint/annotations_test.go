@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,19 +72,33 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 	}
 }
 
-// In crds/keys.go, the const groups whose comment starts with "Users write" hold the annotations that users set. Package crds/validation
-// must check exactly these annotations, because admission warns about any annotation that the package does not know.
-func TestEveryValidatedAnnotationIsDocumented(t *testing.T) {
-	var validation strings.Builder
-	for name, text := range productCode(t) {
-		if path.Dir(name) == "crds/validation" {
-			validation.WriteString(regexp.MustCompile(`(?ms)^func writtenByController\(.*?^}`).ReplaceAllString(text, ""))
-		}
+// Admission rejects a key that crds/validation/keys.go does not list, so a copy of a run with such a key could not be created.
+func TestAdmissionKnowsEveryKeyThatARunCanHave(t *testing.T) {
+	notOnRuns := []string{ // these are on pods, PVCs or Secrets, or are prefixes under another domain
+		"AnnotationCAPublishedAt", "AnnotationCacheWarnings", "AnnotationCreatedAt", "AnnotationLastRun", "AnnotationLateValues", "AnnotationMountedBy",
+		"AnnotationNoSidecars", "AnnotationPodHash", "AnnotationPodInputs", "AnnotationReleasedAt", "AnnotationUploadRecord", "LabelSlot", "LabelWaiting",
 	}
+	code := productCode(t)
+	lists := code["crds/validation/keys.go"] + code["crds/validation/controls.go"]
 	for _, k := range declaredKeys(t) {
-		validated := regexp.MustCompile(`\bcrds\.` + k.constant + `\b`).MatchString(validation.String())
-		if strings.HasPrefix(k.constant, "Annotation") && validated != k.setByUsers {
-			t.Errorf(`%s: validated = %v, but in a "Users write" group of crds/keys.go = %v`, k.constant, validated, k.setByUsers)
+		var want []string
+		switch {
+		case strings.HasPrefix(k.constant, "Status"), slices.Contains(notOnRuns, k.constant):
+		case strings.HasPrefix(k.constant, "Label"):
+			want = []string{"internalLabels"}
+		case k.setByUsers:
+			want = []string{"knownAnnotations", "pipelineControls", "retryControls"}
+		default:
+			want = []string{"internalAnnotations"}
+		}
+		got := ""
+		for _, list := range regexp.MustCompile(`(?ms)^func (\w+)\(\) \[\]string \{$.*?^}`).FindAllStringSubmatch(lists, -1) {
+			if regexp.MustCompile(`\bcrds\.` + k.constant + `\b`).MatchString(list[0]) {
+				got += list[1]
+			}
+		}
+		if (got != "" || want != nil) && !slices.Contains(want, got) {
+			t.Errorf("crds/validation lists %s in %q, want one of %q; if no run can have the key, add it to notOnRuns", k.constant, got, want)
 		}
 	}
 }

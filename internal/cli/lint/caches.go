@@ -49,9 +49,9 @@ func (o *Object) hasCacheParam(name string) bool {
 	return strings.Contains(o.Typed.GetAnnotations()[crds.AnnotationCache], "$(params."+name+")")
 }
 
-// isAboutCachePlaceholder reports whether admission's warning quotes an entry that Pipelines-as-Code has yet to complete.
-func isAboutCachePlaceholder(warning string) bool {
-	return strings.Contains(warning, crds.AnnotationCache+"]: ") && placeholderPattern.MatchString(warning)
+// isAboutCachePlaceholder reports whether admission's error or warning quotes an entry that Pipelines-as-Code has yet to complete.
+func isAboutCachePlaceholder(message string) bool {
+	return strings.Contains(message, crds.AnnotationCache+"]: ") && placeholderPattern.MatchString(message)
 }
 
 // checkRun checks the annotations in a PipelineRun. One in taskRunSpecs replaces the run's own for that task.

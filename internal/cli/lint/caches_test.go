@@ -21,8 +21,8 @@ func TestLintFindsCachesThatCannotWork(t *testing.T) {
 		require.NoError(t, err)
 		var out strings.Builder
 		for _, f := range report.Findings {
-			if f.Severity != Warning {
-				t.Errorf("%s: got the error %s, want only warnings", d.Pos, f)
+			if f.Severity != Warning && !strings.HasPrefix(f.Message, "Forbidden: ") { // admission rejects a value that no task can use
+				t.Errorf("%s: got the error %s, want a warning", d.Pos, f)
 			}
 			if f.Rule != RulePortability {
 				fmt.Fprintf(&out, "%s: %s\n", strings.Replace(f.Field, "metadata.annotations[millrace.dev/", "[", 1), f.Message)

@@ -59,7 +59,7 @@ func (o *Object) report(rule Rule, severity Severity, field, message string) boo
 	switch {
 	case d.file.disabled[rule], d.problemCounts[severity] > maxFindings:
 		return false
-	case o.templated[dottedPath(field)] && rule != RuleUnknownField && rule != ruleUnknownVariable:
+	case o.templated[dottedPath(field)] && rule != RuleUnknownField && rule != ruleUnknownVariable && !isAboutUnknownKey(message):
 		return true // the field's real value is not known
 	}
 	p := problem{o, rule, severity, field, message}

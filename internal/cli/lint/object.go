@@ -134,6 +134,7 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 		return
 	}
 	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.Kind), raw, cfg.Admission)
+	errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return isAboutCachePlaceholder(e.Error()) })
 	o.reportErrors(errs...)
 	reported := namesOf(errs, func(e *field.Error) string { return e.Field })
 	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { return reported[e.Field] })...)

@@ -52,7 +52,7 @@ func allRules() []Rule {
 // admissionRule classifies one of admission's errors or warnings, which have only a field and a text.
 func admissionRule(path, message string) Rule {
 	switch {
-	case strings.Contains(path, "annotations[millrace.dev/"), strings.Contains(message, validation.UnknownAnnotation):
+	case strings.Contains(path, "annotations[millrace.dev/"), isAboutUnknownKey(message):
 		return ruleAnnotation
 	case strings.Contains(message, `unknown field "`):
 		return RuleUnknownField
@@ -63,6 +63,10 @@ func admissionRule(path, message string) Rule {
 	default:
 		return ruleAdmission
 	}
+}
+
+func isAboutUnknownKey(message string) bool {
+	return strings.Contains(message, validation.UnknownAnnotation) || strings.Contains(message, validation.UnknownLabel)
 }
 
 // ParseRules parses the values of --disable.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/crds/validation"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/origin"
@@ -67,6 +68,9 @@ func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 		run.Annotations[crds.AnnotationReuseKey] = "" // only --failed decides what is reused; the empty value overrides the Pipeline's
 	}
 	origin.Of(source, source.Status.Annotations).LimitCopy(&run.ObjectMeta)
+	if len(validation.NewPipelineRun(run, nil)) > 0 { // admission lets a copy keep the metadata that an earlier release accepted
+		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationCopied, "true")
+	}
 	if onlyFailed {
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationRerunOf, source.Name)
 	}

@@ -97,8 +97,7 @@ func AnnotationWarnings(kind string, run metav1.Object) []string {
 	if !isShared(run) {
 		return nil
 	}
-	_, warnings := validation.Task(&crds.Task{ObjectMeta: metav1.ObjectMeta{Annotations: run.GetAnnotations()}}, validation.Options{})
-	warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, validation.UnknownAnnotation) })
+	warnings := validation.UnknownKeys(run)
 	for _, err := range validation.Annotations(kind, run.GetAnnotations()) {
 		warnings = append(warnings, err.Error())
 	}

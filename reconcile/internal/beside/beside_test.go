@@ -16,7 +16,8 @@ func TestOnlyALabelledRunGetsWarningsAboutItsAnnotations(t *testing.T) {
 		t.Errorf("a run that Millrace's webhook has validated got %q", got)
 	}
 	run.Labels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
-	const want = `metadata.annotations[millrace.dev/fail-fats]: unknown annotation has no effect: did you mean millrace.dev/fail-fast?
+	const want = `metadata.annotations[millrace.dev/fail-fats]: unknown annotation: did you mean millrace.dev/fail-fast? ` +
+		`For a key of your own, use another prefix
 metadata.annotations[millrace.dev/prestart]: Unsupported value: "yes": supported values: "true", "false", "shared-files"`
 	if got := strings.Join(AnnotationWarnings(crds.KindPipelineRun, run), "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

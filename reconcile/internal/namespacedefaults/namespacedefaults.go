@@ -44,7 +44,7 @@ func Read(getAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, er
 	for _, name := range slices.Sorted(maps.Keys(account.Annotations)) {
 		value := account.Annotations[name]
 		if kinds[name] == "" {
-			if strings.HasPrefix(name, crds.KeyPrefix) || validation.ChecksAnnotation(name) {
+			if validation.ChecksKey(name) {
 				warnings = append(warnings, fmt.Sprintf("ServiceAccount default: %s has no effect: use one of %s",
 					name, strings.Join(slices.Sorted(maps.Keys(kinds)), ", ")))
 			}
@@ -70,8 +70,8 @@ func checkValue(kind, name, value string) string {
 	if errs := validation.Annotations(kind, annotations); len(errs) > 0 {
 		return errs[0].Error()
 	}
-	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason { // admission only warns about their values
-		_, warnings := validation.Task(&crds.Task{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}, validation.Options{})
+	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason { // a stored object only gets a warning about their values
+		_, warnings := validation.Task(&crds.Task{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}, validation.Options{Stored: true})
 		return strings.Join(warnings, "; ")
 	}
 	return ""

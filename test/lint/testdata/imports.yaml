@@ -32,8 +32,8 @@ crds/expression: [test/util/cputime]
 crds/fields: []
 crds/graph: [crds, crds/reference, internal/base/jsontree]
 crds/reference: [crds, test/util/cputime]
-crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/base/cachespec, internal/retrymemory,
-  test/util/cputime]
+crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/base/cachespec, internal/base/velero,
+  internal/origin, internal/retrymemory, test/util/cputime]
 entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/secretmarks, internal/files/edits, test/util/race, test/util/require]
 entrypoint/cel: [crds/expression]
 entrypoint/local: [internal/files/uploads]
@@ -297,9 +297,9 @@ internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git,
   reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
-internal/cli/rerun: [crds, crds/defaulting, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command,
-  internal/cli/runspec, internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency, reconcile/coschedule,
-  reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
+internal/cli/rerun: [crds, crds/defaulting, crds/validation, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster,
+  internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency,
+  reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, internal/base/pure, reconcile/rerun]

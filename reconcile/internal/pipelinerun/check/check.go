@@ -59,6 +59,14 @@ func Run(s *scope.Scope, options Options) *failure.Failure {
 	return nil
 }
 
+// NewRun validates the labels and annotations of a run that has no status yet. Later, the run could be one that an earlier release accepted.
+func NewRun(run *crds.PipelineRun, pipeline *crds.Pipeline) *failure.Failure {
+	if errs := validation.NewPipelineRun(run, pipeline); len(errs) > 0 {
+		return failure.Invalid("PipelineRun %s can't be Run: %s", runinfo.Key(run), failure.Summarize(errs))
+	}
+	return nil
+}
+
 // Child validates a TaskRun before it is created, because child runs bypass admission.
 func Child(run *crds.TaskRun, options Options) error {
 	if errs := validation.RunningTaskRun(run, options.Rules); len(errs) > 0 {

@@ -132,6 +132,11 @@ func Next(o Observation, now time.Time, config *Config) Plan {
 		p = p.Assuming(crds.PipelineRunSpecStatusCancelled)
 	}
 	p.State = p.state()
+	if p.State == Unresolved || p.State == Pending {
+		if f := check.NewRun(p.Run, p.Pipeline); f != nil {
+			return p.FailEarly(f)
+		}
+	}
 	if plan, held := p.askFeatures(); held {
 		return plan
 	}

@@ -11,6 +11,7 @@ import (
 	"millrace/internal/base/pure"
 	"millrace/reconcile/controls"
 	"millrace/reconcile/internal/taskrun/pod"
+	"millrace/reconcile/internal/taskrun/taskspec"
 )
 
 // A Plan lists the actions of one reconcile, and the read or requeue that follows them.
@@ -59,6 +60,11 @@ func New(o Observation, now time.Time, c Config) Plan {
 	pl := &Planner{Observation: o, Clock: newClock(o.Run, now, c), Config: c}
 	pl.Clock.extension = pl.extraTime()
 	pl.State = pl.state()
+	if pl.State == Unresolved || pl.State == Pending {
+		if failed := taskspec.CheckNew(o.Run, o.Task); failed != nil {
+			return withMetadataFirst(inheritedMetadata(&o, c.Pod), pl.FailWithoutRetry(failed))
+		}
+	}
 
 	p, held := pl.askFeatures()
 	if !held {

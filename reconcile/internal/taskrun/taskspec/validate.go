@@ -73,6 +73,11 @@ func checkRun(run *crds.TaskRun, c Config) *failure.Error {
 	return nil
 }
 
+// CheckNew validates the labels and annotations of a run that has no status yet. Later, the run could be one that an earlier release accepted.
+func CheckNew(run *crds.TaskRun, task *crds.Task) *failure.Error {
+	return joinErrors(validation.NewTaskRun(run, task))
+}
+
 // CheckStored validates status.taskSpec, which another client may have edited. Features that were
 // enabled when the run started remain allowed.
 func CheckStored(run *crds.TaskRun) *failure.Error {
