@@ -22,7 +22,6 @@ func unused() map[string]string {
 		"create customruns.tekton.dev": "only the controls workload has custom tasks, and this test does not run it",
 		"get customruns.tekton.dev":    "likewise",
 		"patch customruns.tekton.dev":  "likewise",
-		"get pipelines.tekton.dev":     "needed only if a new Pipeline is not cached yet",
 
 		"update taskruns/finalizers.tekton.dev":     "checked by an admission plugin that the model server lacks",
 		"update pipelineruns/finalizers.tekton.dev": "likewise",
