@@ -109,8 +109,8 @@ func TestMaximumSizeTaskEitherRunsOrFailsWithoutRetries(t *testing.T) {
 				!strings.Contains(condition.Message, "too large") || run.Status.TaskSpec != nil {
 				t.Errorf("%d bytes: got %+v, want a run that is too large and has no status.taskSpec", size, condition)
 			}
-			if w.podsCreated != 0 || len(w.Requests) > 3 {
-				t.Errorf("%d bytes: got %d pods and the requests %q, want no pod and at most 3 requests", size, w.podsCreated, w.Requests)
+			if w.podsCreated != 0 || len(w.Requests) > 4 {
+				t.Errorf("%d bytes: got %d pods and the requests %q, want no pod and at most the Task's read and 3 writes", size, w.podsCreated, w.Requests)
 			}
 		})
 	}

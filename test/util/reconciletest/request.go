@@ -75,7 +75,12 @@ func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 
 // parseRequest parses a request for /api/v1/namespaces/default/RESOURCE/NAME/SUBRESOURCE, or a similar path under /apis/GROUP.
 func parseRequest(in *http.Request) (*Request, error) {
-	prefix, suffix, namespaced := strings.Cut(in.URL.Path, "/namespaces/"+Namespace+"/")
+	prefix, suffix, namespaced := strings.Cut(in.URL.Path, "/namespaces/")
+	if in.Method == http.MethodGet && strings.Contains(suffix, "/tasks/") { // the cluster resolver can read a Task of another namespace
+		_, suffix, _ = strings.Cut(suffix, "/")
+	} else if namespaced {
+		suffix, namespaced = strings.CutPrefix(suffix, Namespace+"/")
+	}
 	if !namespaced { // such as a Node
 		suffix = strings.TrimPrefix(prefix, "/api/v1/")
 	}
