@@ -43,7 +43,7 @@ func internalAnnotations() []string {
 func internalLabels() []string {
 	return []string{
 		crds.LabelCoschedule, crds.LabelEngine, crds.LabelQueue, crds.LabelReuse, crds.LabelTakeover, crds.LabelTemporary,
-		crds.LabelUpload, crds.LabelUploadCache, crds.LabelUploading,
+		crds.LabelUpload, crds.LabelUploading,
 	}
 }
 
