@@ -76,6 +76,7 @@ func TestChainsSignsOnlyCompleteProvenance(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for name, test := range map[string]func(chainsSpace, string){
 				"Run": chainsSpace.runIsSigned, "Caches": chainsSpace.runWithCachesIsSigned, "Rerun": chainsSpace.rerunClaimsNoImage,
+				"Failures": chainsSpace.listOfFailuresIsNotSigned,
 			} {
 				t.Run(name, func(t *testing.T) {
 					t.Parallel()
@@ -118,6 +119,30 @@ func (s chainsSpace) rerunClaimsNoImage(cli string) {
 	annotations := s.field("pipelinerun/"+buildsImage, "{.metadata.annotations}") // Chains has since signed a later run
 	require.Contains(s.t, annotations, `"chains.tekton.dev/signed":"failed"`)
 	require.Equal(s.t, strings.Contains(annotations, "chains.tekton.dev/signature"), false)
+}
+
+func (s chainsSpace) listOfFailuresIsNotSigned(string) {
+	s.create(`
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: r, annotations: {millrace.dev/keep-failed-log: "true"}}
+spec:
+  pipelineSpec:
+    tasks: [{name: test, taskSpec: {steps: [{image: busybox, script: "echo line-$((6 * 7)); exit 1"}]}}]
+    finally:
+    - name: notify
+      taskSpec:
+        steps:
+        - image: busybox
+          env: [{name: FAILURES, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['millrace.dev/failures']"}}}]
+          script: echo "$FAILURES"`)
+	s.untilPipelineRun("r", "Failed")
+	require.Contains(s.t, s.must("logs", "r-notify-pod"), "line-42")
+	for _, object := range []string{"taskrun/r-notify", "pipelinerun/r"} {
+		_, statement := s.provenance(object)
+		require.Contains(s.t, statement, "notify")
+		require.Equal(s.t, strings.Contains(statement, "line-42"), false)
+	}
 }
 
 // wantWholeProvenance checks that a PipelineRun and its task "build" both attest the image, and that the former covers every task.

@@ -71,6 +71,9 @@ func (s side) prepareBuild(ctx context.Context) (err error) {
 		return err
 	}
 	account := corev1.ServiceAccount{ObjectMeta: metadata, Secrets: []corev1.ObjectReference{{Name: secret.Name}}}
+	if s.hasGitLogin {
+		account.Secrets = append(account.Secrets, corev1.ObjectReference{Name: gitLogin})
+	}
 	if _, err := s.CoreV1().ServiceAccounts(s.namespace).Create(ctx, &account, metav1.CreateOptions{}); err != nil {
 		return err
 	}

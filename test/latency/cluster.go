@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/test/util/benchmark"
@@ -27,10 +29,11 @@ type object = map[string]any
 type cluster struct {
 	*testcluster.Cluster
 
-	version   string // the Kubernetes version, such as 1.34
-	namespace string
-	bundle    string           // the reference of the build pipeline's Tasks, once they are published
-	idleRates benchmark.Sample // the cost of one idle second
+	version     string // the Kubernetes version, such as 1.34
+	namespace   string
+	hasGitLogin bool             // every ServiceAccount lists the Secret gitLogin
+	bundle      string           // the reference of the build pipeline's Tasks, once they are published
+	idleRates   benchmark.Sample // the cost of one idle second
 }
 
 func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
@@ -45,6 +48,25 @@ func connect(ctx context.Context, kubeconfig string) (*cluster, error) {
 	// Do not change the length of the namespace's name. It affects the benchmark that measures the bytes written to etcd.
 	namespace, err := c.CreateNamespace(ctx, metav1.ObjectMeta{Name: fmt.Sprint("race-", time.Now().Unix())})
 	return &cluster{Cluster: c, version: server.Major + "." + server.Minor, namespace: namespace}, err
+}
+
+const gitLogin = "git"
+
+// addGitLogin creates the Secret gitLogin, if the benchmark uses one, and adds it to the default ServiceAccount.
+func (c *cluster) addGitLogin(ctx context.Context) error {
+	if !c.hasGitLogin {
+		return nil
+	}
+	secret := corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Name: gitLogin, Annotations: map[string]string{"tekton.dev/git-0": "https://git.example"}},
+		Type:       corev1.SecretTypeBasicAuth, StringData: map[string]string{"username": "ci-builder", "password": rand.Text()},
+	}
+	if _, err := c.CoreV1().Secrets(c.namespace).Create(ctx, &secret, metav1.CreateOptions{}); err != nil {
+		return err
+	}
+	patch := encode(object{"secrets": []object{{"name": gitLogin}}})
+	_, err := c.CoreV1().ServiceAccounts(c.namespace).Patch(ctx, "default", types.MergePatchType, patch, metav1.PatchOptions{})
+	return err
 }
 
 func (c *cluster) close(ctx context.Context) {

@@ -16,12 +16,13 @@ import (
 
 // These constants name the sides, and are the column titles of the results table.
 const (
-	bare     = "Bare pods"
-	tekton   = "Tekton"
-	released = "Release"
-	current  = "Millrace"
-	prestart = "With prestart"
-	baseline = "Baseline with prestart"
+	bare          = "Bare pods"
+	tekton        = "Tekton"
+	released      = "Release"
+	current       = "Millrace"
+	prestart      = "With prestart"
+	baseline      = "Baseline with prestart"
+	plainBaseline = "Baseline"
 )
 
 // A comparison runs benchmark workloads on several setups ("sides"), such as bare pods, Millrace and Tekton. Each controller has its own local cluster.
@@ -37,7 +38,8 @@ func comparePipelines(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("pipeline", flag.ContinueOnError)
 	ours := flags.String("current", "", "kubeconfig of a devcluster that runs this checkout")
 	earlier := flags.String("released", "", "kubeconfig of a devcluster that runs an earlier release (optional)")
-	base := flags.String("baseline", "", "kubeconfig of a devcluster that runs another commit, to measure with prestart (optional)")
+	base := flags.String("baseline", "", "kubeconfig of a devcluster that runs another commit, to measure like this checkout (optional)")
+	login := flags.Bool("git-login", false, "give every task a git login, which turns masking on")
 	theirs := flags.String("tekton", "", "kubeconfig of a devcluster that runs Tekton (optional)")
 	variant := flags.String("variant", "", "text to add to the Kubernetes version in the title")
 	builds := flags.Int("builds", activeBuilds, "how many builds the workload scale starts")
@@ -55,7 +57,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 	// The setups are measured in this order, which alternates between this checkout's cluster and the other clusters.
 	clusters := map[string]*cluster{}
 	for _, each := range []struct{ name, kubeconfig string }{
-		{bare, *ours}, {released, *earlier}, {current, *ours}, {tekton, *theirs}, {baseline, *base}, {prestart, *ours},
+		{bare, *ours}, {released, *earlier}, {plainBaseline, *base}, {current, *ours}, {tekton, *theirs}, {baseline, *base}, {prestart, *ours},
 	} {
 		if each.kubeconfig == "" {
 			continue
@@ -66,7 +68,7 @@ func comparePipelines(ctx context.Context, args []string) error {
 				return fmt.Errorf("%s: %w", each.kubeconfig, err)
 			}
 			defer connected.close(ctx)
-			clusters[each.kubeconfig] = connected
+			clusters[each.kubeconfig], connected.hasGitLogin = connected, *login
 		}
 		c.sides = append(c.sides, side{cluster: clusters[each.kubeconfig], name: each.name, builds: *builds})
 	}
@@ -92,8 +94,11 @@ func (c *comparison) prepare(ctx context.Context) error {
 			}
 			c.titles[tekton] = tekton + " " + version
 		}
-		if s.name == bare || s.name == prestart {
-			continue // they share Millrace's cluster
+		if s.name == bare || s.name == prestart || s.name == baseline {
+			continue // they share another side's cluster
+		}
+		if err := s.addGitLogin(ctx); err != nil {
+			return err
 		}
 		if _, err := noop(ctx, s, "warm-up"); err != nil {
 			return fmt.Errorf("%s, warm-up: %w", s.name, err)
@@ -117,7 +122,7 @@ func (c *comparison) runAll(ctx context.Context, selected []workload) (measured 
 // sidesOf returns the setups that do a workload.
 func (c *comparison) sidesOf(w workload) (sides []benchmark.Side) {
 	for i, s := range c.sides {
-		if slices.Contains(w.without, s.name) || s.name == baseline && slices.Contains(w.without, prestart) {
+		if slices.Contains(w.without, cmp.Or(map[string]string{baseline: prestart, plainBaseline: current}[s.name], s.name)) {
 			continue
 		}
 		sides = append(sides, benchmark.Side{

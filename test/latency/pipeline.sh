@@ -7,7 +7,8 @@
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, typical, steps, build, scale
 #   BUILDS=300          the builds that scale starts; the number of completed ones changes in proportion
 #   RELEASED=0          leave out the earlier release
-#   BASELINE=COMMIT     measure that commit with prestart, instead of the earlier release without it
+#   BASELINE=COMMIT     measure that commit with and without prestart, instead of the earlier release
+#   GIT_LOGIN=1         give every task a git login, so that its log is masked
 #   ROUNDS=5            samples of each workload; WRITE needs at least 5
 #   PORT=7843           the first of two ports (default with packaged binaries: 7845)
 #   WRITE=1             update results.json and bench/README.md for this Kubernetes version
@@ -34,6 +35,7 @@ case ${RELEASED:-1} in
   *) die "RELEASED must be 0 or 1, not $RELEASED" ;;
 esac
 [ -z "$side" ] || [ -z "${WRITE:-}" ] || die "the results table has no column for BASELINE; leave out WRITE"
+[ -z "${GIT_LOGIN:-}" ] || [ -z "${WRITE:-}" ] || die "the results table has no column for GIT_LOGIN; leave out WRITE"
 [ "$(id -u)" = 0 ] || die "make bench WHAT=pipeline starts clusters, which needs root"
 
 build() {
@@ -94,5 +96,5 @@ exec 6>&-
 
 .build/bin/latency pipeline -current "$(kubeconfig "$current")" ${released:+"-${side:-released}" "$(kubeconfig "$released")"} \
   -variant "$variant${BUILDS:+, $BUILDS builds}" ${BUILDS:+-builds "$BUILDS"} \
-  ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} \
+  ${TEKTON:+-tekton "$TEKTON"} ${ONLY:+-only "$ONLY"} ${ROUNDS:+-rounds "$ROUNDS"} ${GIT_LOGIN:+-git-login} \
   ${WRITE:+-results test/latency/results.json -write-docs bench/README.md}

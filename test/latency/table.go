@@ -73,6 +73,8 @@ func targets(results benchmark.Results) []benchmark.Target {
 		benchmark.AtMost("`chain` with prestart, relative to Tekton", of("chain", prestart)/of("chain", tekton), 0.2),
 		benchmark.AtMost("`typical` with prestart, relative to Tekton", of("typical", prestart)/of("typical", tekton), 0.25),
 		benchmark.AtMost("`typical` with prestart, relative to the baseline", of("typical", prestart)/of("typical", baseline), 1),
+		benchmark.AtMost("`typical`, relative to the baseline", of("typical", current)/of("typical", plainBaseline), 1.03),
+		benchmark.AtMost("`build`, relative to the baseline", of("build", current)/of("build", plainBaseline), 1.03),
 		benchmark.AtMost("`steps`, relative to the release", of("steps", current)/of("steps", released), 1),
 		benchmark.AtMost("`build`, etcd bytes relative to Tekton", toTekton("build", etcdTotal), 0.33),
 		benchmark.AtMost("`build`, API server CPU relative to Tekton", toTekton("build", apiCPU), 0.25),
@@ -89,8 +91,8 @@ func report(measured benchmark.Results) string {
 		return ""
 	}
 	sides := []string{bare, tekton, released, current, prestart}
-	if slices.ContainsFunc(measured, func(r benchmark.Result) bool { return r.Side == baseline }) {
-		sides = append(sides, baseline)
+	if slices.ContainsFunc(measured, func(r benchmark.Result) bool { return r.Side == plainBaseline }) {
+		sides = append(sides, plainBaseline, baseline)
 	}
 	return fmt.Sprintf("%s\n%s", medians(measured, sides...), benchmark.Verdicts(targets(measured)))
 }
