@@ -77,7 +77,7 @@ func spawnLogFilter(args []string, fds ...int) error {
 	for i, arg := range args { // in a command line, `pkill -f` would match the paths
 		attr.Env = append(attr.Env, fmt.Sprintf("MILLRACE_MASK_ARG_%d=%s", i, arg))
 	}
-	_, err := syscall.ForkExec(maskProgram(), []string{maskProgram()}, attr) //nolint:gosec // our own binary
+	_, err := syscall.ForkExec(maskProgram(), []string{maskProgram()}, attr)
 	return err
 }
 

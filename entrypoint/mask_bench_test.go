@@ -47,6 +47,39 @@ func BenchmarkMasking(b *testing.B) {
 	}
 }
 
+// BenchmarkMaskedStart measures the time and memory that masking adds to a step that prints one line.
+func BenchmarkMaskedStart(b *testing.B) {
+	store := make([]byte, 1<<20)
+	_, _ = rand.Read(store) // never fails
+	for name, files := range map[string][]string{"login": {"username", "ci-builder", "password", rand.Text()}, "1MiB": {"store", string(store)}} {
+		b.Run(name, func(b *testing.B) {
+			var added, memory []float64
+			for b.Loop() {
+				var seconds [2]float64
+				for i, masked := range []bool{false, true} {
+					p := newMaskedPod(b, 1)
+					p.project("secret", files...)
+					c := p.masked("echo done", nil)
+					if !masked {
+						c.Args = withoutMaskFlags(c.Args)
+					}
+					start := time.Now()
+					c.wantExit(0)
+					seconds[i] = time.Since(start).Seconds()
+				}
+				p := newMaskedPod(b, 1)
+				p.project("secret", files...)
+				c := p.masked("echo done; sleep 0.3; grep RssAnon /proc/"+filterPID+"/status >&2", nil).wantExit(0)
+				anonymous, err := strconv.ParseFloat(regexp.MustCompile(`\d+`).FindString(c.stderr.String()), 64)
+				must(b, err)
+				added, memory = append(added, 1000*(seconds[1]-seconds[0])), append(memory, anonymous/1024)
+			}
+			b.ReportMetric(slices.Sorted(slices.Values(added))[len(added)/2], "added-ms")
+			b.ReportMetric(slices.Max(memory), "anonymous-MiB")
+		})
+	}
+}
+
 // sampleLog writes 16 MiB of this repository's code and manual to a file, with the secret once in every 64 KiB.
 func sampleLog(b *testing.B, secret string) string {
 	b.Helper()

@@ -3,6 +3,7 @@ package main
 import (
 	"regexp"
 	"strings"
+	"unicode/utf8"
 )
 
 // A publicFinder recognizes the parts of a Secret that are known not to be secret. Masking them would make logs unreadable, because
@@ -42,7 +43,7 @@ func (f publicFinder) isPublicValue(key, text string) bool {
 // hasPublic reports whether it has left out any of those.
 func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool) {
 	all := strings.FieldsFunc(strings.Trim(value, whitespace), func(r rune) bool { return r == '\n' || r == '\r' })
-	inPublicBlock := false
+	inPublicBlock, isText := false, utf8.ValidString(value)
 	for _, line := range all {
 		line = strings.Trim(line, whitespace)
 		isArmor := strings.HasPrefix(line, "-----")
@@ -50,7 +51,7 @@ func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool)
 		if isArmor {
 			inPublicBlock = public && strings.HasPrefix(line, "-----BEGIN ")
 		}
-		if public || inPublicBlock && !strings.ContainsAny(line, " :-_") || f.isPublicLine(line, len(all) > 1) {
+		if public || inPublicBlock && !strings.ContainsAny(line, " :-_") || isText && f.isPublicLine(line, len(all) > 1) {
 			hasPublic = true
 		} else if isMaskable(line) {
 			lines = append(lines, line)

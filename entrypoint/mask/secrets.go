@@ -71,7 +71,7 @@ func (s *secrets) load(last bool) error {
 		return fmt.Errorf("%s is damaged", file) // the decoder's error could quote a secret
 	}
 	own := slices.DeleteFunc(s.leftOut, func(name string) bool { return slices.Contains(inherited.LeftOut, name) })
-	s.leftOut, s.logged = append(inherited.LeftOut, own...), len(inherited.LeftOut)
+	s.leftOut, s.logged = slices.Concat(inherited.LeftOut, own), len(inherited.LeftOut)
 	for _, value := range inherited.Values {
 		s.addAny("", string(value))
 	}

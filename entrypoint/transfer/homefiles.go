@@ -81,8 +81,8 @@ func (t transfer) credentialTest(i int) func() (func(name string) bool, error) {
 
 // isVersionOf reports whether name is a credential file's own name, or that of a copy that a program leaves next to it: git's lock file,
 // ssh's backup, or the temporary file of docker or the entrypoint.
-func isVersionOf(name, credential string) bool {
-	suffix, found := strings.CutPrefix(name, credential)
-	return found && (suffix == ".lock" || suffix == ".old" || suffix == "" || credential == "config.json" && strings.Trim(suffix, "0123456789") == "") ||
+func isVersionOf(name, original string) bool {
+	suffix, found := strings.CutPrefix(name, original)
+	return found && (suffix == ".lock" || suffix == ".old" || suffix == "" || original == "config.json" && strings.Trim(suffix, "0123456789") == "") ||
 		strings.HasPrefix(name, ".credential-")
 }

@@ -96,8 +96,8 @@ func describeChange(kind, name, before, now string) string {
 	} else if kind == mounted.Logins {
 		subject = fmt.Sprintf("a login of ServiceAccount %q", name)
 	}
-	switch {
-	case now == "" && slices.Contains([]string{crds.KindPipeline, crds.KindTask, crds.KindStepAction}, kind): // it is deleted, so no other version of it could run
+	switch isDefinition := kind == crds.KindPipeline || kind == crds.KindTask || kind == crds.KindStepAction; {
+	case now == "" && isDefinition: // it is deleted, so no other version of it could run
 		return ""
 	case now == Unchecked, before == Unchecked:
 		return ""
@@ -127,7 +127,8 @@ func (v *verifier) readsOf(e execution) (_ Reads, recorded bool) {
 }
 
 func namesDefinitions(run *crds.TaskRun) bool {
-	return run.Spec.TaskRef != nil || slices.ContainsFunc(cmp.Or(run.Spec.TaskSpec, &crds.TaskSpec{}).Steps, func(step crds.Step) bool { return step.Ref != nil })
+	steps := cmp.Or(run.Spec.TaskSpec, &crds.TaskSpec{}).Steps
+	return run.Spec.TaskRef != nil || slices.ContainsFunc(steps, func(step crds.Step) bool { return step.Ref != nil })
 }
 
 // declaredPod returns a pod with the volumes and environment variables that e's TaskRun declares.

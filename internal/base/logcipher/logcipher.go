@@ -15,7 +15,7 @@ import (
 func Encrypt(text string) (encrypted, key string) {
 	var seed [32]byte
 	for i := range seed {
-		seed[i] = byte(rand.Uint32()) //nolint:gosec // see the package's comment
+		seed[i] = byte(rand.Uint32())
 	}
 	return base64.StdEncoding.EncodeToString(xor([]byte(text), seed)), base64.StdEncoding.EncodeToString(seed[:])
 }
@@ -33,7 +33,7 @@ func Decrypt(encrypted, key string) (string, error) {
 func xor(data []byte, seed [32]byte) []byte {
 	stream := rand.NewChaCha8(seed)
 	for i := range data {
-		data[i] ^= byte(stream.Uint64()) //nolint:gosec // one byte is needed
+		data[i] ^= byte(stream.Uint64())
 	}
 	return data
 }

@@ -38,7 +38,7 @@ const (
 
 // Of returns the marks of the secrets.
 func Of(secrets ...string) Set {
-	var s Set
+	s := make(Set, 0, len(secrets))
 	for _, secret := range secrets {
 		s = append(s, mark{len(secret), hashOf(secret) >> droppedBits})
 	}

@@ -76,7 +76,8 @@ func (s *Source) setOption(option string) error {
 	case "git", "credentials":
 		if text != "true" && text != "false" {
 			return fmt.Errorf("specify %s=true or %[1]s=false", key)
-		} else if key == "git" {
+		}
+		if key == "git" {
 			s.Git = text == "true"
 		} else {
 			s.Credentials = text == "true"

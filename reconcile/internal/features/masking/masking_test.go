@@ -98,12 +98,12 @@ func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
 
 func TestSmallMemoryLimitGetsRoomForTheFilter(t *testing.T) {
 	for _, c := range []struct{ name, resources, limitRange, want string }{
-		{"a small limit", "limits: {memory: 16Mi}, requests: {memory: 8Mi}", "", "8Mi 24Mi"},
-		{"an equal request", "limits: {memory: 16Mi}, requests: {memory: 16Mi}", "", "24Mi 24Mi"},
+		{"a small limit", "limits: {memory: 16Mi}, requests: {memory: 8Mi}", "", "8Mi 32Mi"},
+		{"an equal request", "limits: {memory: 16Mi}, requests: {memory: 16Mi}", "", "32Mi 32Mi"},
 		{"a large limit", "limits: {memory: 129Mi}", "", "0 129Mi"},
 		{"no limit", "", "", "0 0"},
-		{"room below the maximum", "limits: {memory: 16Mi}", "{type: Container, max: {memory: 24Mi}}", "0 24Mi"},
-		{"no room below the maximum", "limits: {memory: 17Mi}", "{type: Container, max: {memory: 24Mi}}", "0 17Mi"},
+		{"room below the maximum", "limits: {memory: 16Mi}", "{type: Container, max: {memory: 32Mi}}", "0 32Mi"},
+		{"no room below the maximum", "limits: {memory: 17Mi}", "{type: Container, max: {memory: 32Mi}}", "0 17Mi"},
 		{"a maximum for the pod", "limits: {memory: 16Mi}", "{type: Pod, max: {memory: 1Gi}}", "0 16Mi"},
 		{"a ratio", "limits: {memory: 16Mi}", "{type: Container, maxLimitRequestRatio: {memory: 2}}", "0 16Mi"},
 	} {

@@ -13,7 +13,7 @@ import (
 // The filter runs in the container that it masks, so it takes filterBytes from that container's memory limit. A limit above
 // smallLimitBytes stays as it is, because a policy or a quota may allow exactly that much.
 const (
-	filterBytes     = 8 << 20
+	filterBytes     = 16 << 20 // enough for a Secret of the largest size
 	smallLimitBytes = 128 << 20
 )
 

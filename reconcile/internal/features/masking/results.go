@@ -95,7 +95,7 @@ func knownMarks(run *crds.PipelineRun, d *dag.DAG) secretmarks.Set {
 }
 
 func noteMarks(d *dag.DAG, t *dag.Task, all *notes.Set) *failure.Failure {
-	if len(t.Refs) == 0 && d.Scope.Run.Annotations[crds.AnnotationSecretMarks] == "" { // no result can reach the task
+	if len(t.Refs) == 0 && !t.Final && d.Scope.Run.Annotations[crds.AnnotationSecretMarks] == "" { // no result can reach the task
 		return nil
 	}
 	if marks := knownMarks(d.Scope.Run, d); len(marks) > 0 {
@@ -104,9 +104,14 @@ func noteMarks(d *dag.DAG, t *dag.Task, all *notes.Set) *failure.Failure {
 	return nil
 }
 
+// markChild also hides secrets in the list of failures, which can quote why the API server has rejected another child.
 func markChild(req children.Request, child *metav1.ObjectMeta, spec any) {
-	if marks := notes.Get[secretmarks.Set](req.Notes).In(spec); len(marks) > 0 {
+	known := notes.Get[secretmarks.Set](req.Notes)
+	if marks := known.In(spec); len(marks) > 0 {
 		metav1.SetMetaDataAnnotation(child, crds.AnnotationSecretMarks, marks.String())
+	}
+	if list := child.Annotations[crds.AnnotationFailures]; list != "" {
+		child.Annotations[crds.AnnotationFailures] = known.Hide(list)
 	}
 }
 

@@ -29,9 +29,11 @@ type decision struct {
 	plan rerun.Plan
 }
 
+// A remoteVersioner returns the version of a definition from a resolver.
+type remoteVersioner func(kind string, ref crds.ResolverRef) (string, error)
+
 // decide selects the tasks of source to reuse, and verifies them. problem says why source is unavailable.
-// remoteVersion returns the version of a definition from a resolver.
-func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVersion func(string, crds.ResolverRef) (string, error)) (d decision, problem string, err error) {
+func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVersion remoteVersioner) (d decision, problem string, err error) {
 	facts := rerun.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
 	facts.Version = func(kind, name string) (string, error) {
 		if ref, ok := rerun.RemoteRef(name); ok {

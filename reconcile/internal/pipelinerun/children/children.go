@@ -49,7 +49,7 @@ type Feature struct {
 	Inherit func(labels, annotations map[string]string, parent *crds.PipelineRun)
 	// Annotate adds to the annotations of a child that binds these workspaces. An error fails the run.
 	Annotate func(b *Builder, req Request, kind string, annotations map[string]string, workspaces []crds.WorkspacePipelineTaskBinding) error
-	// Finish adds to the metadata of a TaskRun or nested PipelineRun whose spec is final.
+	// Finish adds to the metadata of a child whose spec is final.
 	Finish func(req Request, child *metav1.ObjectMeta, spec any)
 }
 
@@ -171,6 +171,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 	b.setCoschedulingMetadata(&cr.ObjectMeta, t.Workspaces)
 	// Seal removes the escape markers; the annotation that could restore them is discarded, because custom task controllers do not read it.
 	cr.Spec, err = variables.Seal(&metav1.ObjectMeta{}, cr.Spec)
+	b.finish(req, &cr.ObjectMeta, &cr.Spec)
 	return cr, err
 }
 
