@@ -9,8 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"millrace/internal/base/logcipher"
 )
 
 // A resultCollector runs in a sidecar if results are reported through logs. After the last step, it
@@ -18,6 +21,7 @@ import (
 type resultCollector struct {
 	podLayout
 	waitFiles        []string // the file that each step writes when it finishes
+	terminationPath  string
 	resultsDir       string
 	stepsDir         string
 	resultNames      []string
@@ -46,6 +50,7 @@ func parseCollectorFlags(args []string) (resultCollector, error) {
 	c.addFlags(f)
 	f.BoolVar(&c.artifactsEnabled, "artifacts", false, "also print artifacts")
 	f.Func("wait_file", "comma-separated `files` to wait for; FILE.err also ends the wait", commaListFlag(&c.waitFiles))
+	f.StringVar(&c.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
 	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` that holds each step's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&c.resultNames))
@@ -77,11 +82,32 @@ func runCollector(args []string) int {
 		logf("collecting results: %v", err)
 		return exitFailed
 	}
-	if err := c.printResults(os.Stdout); err != nil {
+	if err := c.logResults(); err != nil {
 		logf("printing results: %v", err)
 		return exitFailed
 	}
 	return 0
+}
+
+// secretsSuffix, after the name of a step's post file, names a file that says that the step's results may contain a secret.
+const secretsSuffix = ".secrets"
+
+// logResults encrypts the results if they may contain a secret. The termination message then has the key.
+func (c resultCollector) logResults() error {
+	if !slices.ContainsFunc(c.waitFiles, func(file string) bool { _, err := os.Lstat(file + secretsSuffix); return err == nil }) {
+		return c.printResults(os.Stdout)
+	}
+	var plain strings.Builder
+	if err := c.printResults(&plain); err != nil {
+		return err
+	}
+	encrypted, key := logcipher.Encrypt(plain.String())
+	for line := range slices.Chunk([]byte(encrypted), 4*maxChunkBytes) {
+		if _, err := fmt.Printf("%s\n", line); err != nil {
+			return err
+		}
+	}
+	return overwriteFile(c.terminationPath, messageInLog+" "+key)
 }
 
 // stepsFinished reports whether every step has succeeded or failed.

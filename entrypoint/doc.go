@@ -66,6 +66,7 @@
 //  22. With -mask, all output of a step or sidecar passes through the program mask next to this one. If that program cannot
 //     start or stops early, the output is discarded. The values of -mask are in no command line while the command runs.
 //     If the step's results may contain a secret, StartedAt has a decimal comma. Secrets then has their marks, if the message has room.
+//     Results with a secret pass through a log only in encrypted form.
 //  23. The container's peak memory, CPU time and throttled time are reported as Usage, if the message has room for them.
 //  24. With -check_writes, the last step reports as Writes whether anything in a directory has changed since the steps
 //     could start. It does so even if it is skipped, but only after every earlier step has finished.

@@ -140,5 +140,8 @@ func (s stepRunner) stopMasking(f *logFilter, exit stepExit) stepExit {
 	}
 	marks, checked := f.stop(results)
 	exit.secretMarks, exit.hasSecrets = marks, marks != "" || !checked && len(results) > 0
+	if exit.hasSecrets && s.resultsInSidecar {
+		_ = overwriteFile(s.postFile+secretsSuffix, "") // if this fails, so does the post file, and the sidecar prints nothing
+	}
 	return exit
 }

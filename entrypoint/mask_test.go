@@ -232,6 +232,11 @@ func TestSecretInAResultNeverMakesTheMessageTooLarge(t *testing.T) {
 	}
 }
 
+func TestLargeResultHasTheMarksOfItsSecrets(t *testing.T) {
+	newMaskedPod(t, 1).masked(`printf '%02500d %s' 0 $TOKEN >$POD/results/r`, token, "-results", "r").wantExit(0).
+		wantMessage("1/r", strings.Repeat("0", 2500)+" hunter2-token", "3/Secrets", secretmarks.Of("hunter2-token").String())
+}
+
 func TestOversizedMessageWithASecretIsEncryptedInTheLog(t *testing.T) {
 	p := newMaskedPod(t, 1)
 	c := p.masked(`(echo $TOKEN; head -c 900 /dev/urandom | base64) >$POD/results/big`, token,

@@ -72,7 +72,7 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 	if err != nil {
 		return errors.Join(err, s.writeEntries(s.withErrorEntry(status, err), false))
 	}
-	all = s.withOptionalEntry(all, "Secrets", exit.secretMarks)
+	all = s.withSecretMarks(all, exit.secretMarks)
 	// The report is left out if it would take the room of a result.
 	if more := append(slices.Clip(all), messageEntry{"Edits", exit.edits, internalEntry}); len(s.edits) > 0 && len(s.encodeMessage(more)) <= s.maxMessageBytes {
 		all = more
@@ -84,12 +84,29 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 	return errors.Join(s.writeEntries(all, exit.hasSecrets), s.saveReportedResults(all))
 }
 
-// withOptionalEntry appends an internal entry only if the message is sure to stay whole. The kubelet divides 12 KiB among all containers of a
-// pod, and -max_message does not count those that a webhook injects.
+// podMessageBytes is what the kubelet divides among the termination messages of a pod's containers.
+const podMessageBytes = 12 << 10
+
+// withSecretMarks appends the marks, unless that could decide whether the message fits, with any number of injected containers.
+func (s stepRunner) withSecretMarks(entries []messageEntry, marks string) []messageEntry {
+	if marks == "" {
+		return entries
+	}
+	more := append(slices.Clip(entries), messageEntry{"Secrets", marks, internalEntry})
+	before, after := len(s.encodeMessage(entries)), len(s.encodeMessage(more))
+	goesToLog := before > s.maxMessageBytes && after <= s.maxOverflowBytes
+	if goesToLog || after <= s.maxMessageBytes && podMessageBytes/before == podMessageBytes/after {
+		return more
+	}
+	return s.withOptionalEntry(entries, "Secrets", marks)
+}
+
+// withOptionalEntry appends an internal entry only if the message is sure to stay whole. -max_message does not count the containers
+// that a webhook injects.
 func (s stepRunner) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
-	const podBytes, injectedContainers = 12 << 10, 3
+	const injectedContainers = 3
 	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
-	if value == "" || len(encodeJSON(more)) > podBytes/(podBytes/s.maxMessageBytes+injectedContainers) {
+	if value == "" || len(encodeJSON(more)) > podMessageBytes/(podMessageBytes/s.maxMessageBytes+injectedContainers) {
 		return entries
 	}
 	return more

@@ -14,6 +14,21 @@ func (f credentialFinder) isToken(user string, withoutPassword bool) bool {
 	return long && !words || withoutPassword && (long || !words)
 }
 
+// tokensIn returns the words that look generated, such as the items of a list of keys or the end of a webhook's URL.
+func tokensIn(lines []string) (tokens []string) {
+	for _, line := range lines {
+		if len(line) > maxPatternBytes || !strings.ContainsAny(line, " :") { // it is a token itself, or part of a key
+			continue
+		}
+		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return !isAlphanumeric(r) && r != '_' && r != '-' }) {
+			if looksGenerated(word) && strings.ContainsAny(word, "0123456789") {
+				tokens = append(tokens, word)
+			}
+		}
+	}
+	return tokens
+}
+
 // isPlaceholder reports whether password is one that servers expect when the user is a token.
 func isPlaceholder(password string) bool {
 	return slices.Contains([]string{"", "x", "X", "x-oauth-basic"}, password)

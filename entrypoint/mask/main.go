@@ -6,7 +6,7 @@
 // The entrypoint starts the first form. A step runs the second, to register a value. The container that saves build caches
 // runs the third, to look for the secrets of all steps in files; see serveScans.
 //
-//	mask filter [-last | -alone] [-explain] [-value VALUE]... [-public PATH=COPY]... [PATH]...
+//	mask filter [-last | -alone] [-message FILE] [-explain] [-value VALUE]... [-public PATH=COPY]... [PATH]...
 //	mask < VALUE
 //	mask scan -state DIRECTORY [-only_named] [-value VALUE]... [-public PATH=COPY]... [PATH]...
 //
@@ -98,6 +98,7 @@ func runFilter(stateDir string, args []string) error {
 	last := flags.Bool("last", false, "this is the pod's last step")
 	alone := flags.Bool("alone", false, "share no secrets with the steps")
 	explain := flags.Bool("explain", false, "log what is not masked")
+	message := flags.String("message", "", "a sidecar's termination message, which is masked at the end")
 	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
@@ -116,6 +117,9 @@ func runFilter(stateDir string, args []string) error {
 	}
 	inResults, err := filterOutput(known)
 	if err != nil {
+		return err
+	}
+	if err := maskMessage(*message, known); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintln(os.NewFile(progressFD, "progress"), secretmarks.Of(inResults...))

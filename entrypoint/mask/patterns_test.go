@@ -90,6 +90,13 @@ func TestCredentialsInsideAValueAreMasked(t *testing.T) {
 	}
 }
 
+func TestGeneratedWordInsideAValueIsMasked(t *testing.T) {
+	const word = "Zq7t0kenZq7t0kenZq7"
+	for _, value := range []string{"apiKeys:\n- " + word + "\n", "A=b\nHOOK=https://hooks.example.com/services/T1/" + word, "https://example.com/" + word} {
+		require.Equal(t, maskWhole(matcherFor(value), word+" services"), "*** services")
+	}
+}
+
 func TestShortAndCommonValuesAreLeftOutByName(t *testing.T) {
 	known := newSecrets("")
 	for _, pair := range [][2]string{

@@ -19,10 +19,10 @@ const words = `([A-Z]?[a-z]{0,15}\d{0,2}([-_.@+$]|$))+`
 
 func newPublicFinder() publicFinder {
 	return publicFinder{
-		nameKey: regexp.MustCompile(`(?i)(user|name|email|namespace|region|cluster|context|kind|type|version|helper)$`),
+		nameKey: regexp.MustCompile(`(?i)(user|name|email|namespace|region|database|bucket|project|policy|cluster|context|kind|type|version|helper)$`),
 		hostKey: regexp.MustCompile(`(?i)(host|hostname|server|registry|domain)$`),
 		urlKey:  regexp.MustCompile(`(?i)(url|uri|endpoint)$`),
-		words:   regexp.MustCompile(`^` + words + `$`),
+		words:   regexp.MustCompile(`^` + words + `$|^([A-Z][a-z]{1,15}){2,4}$`),
 		host:    regexp.MustCompile(`^([a-z]+://)?([a-z-]+|[a-z0-9-]+(\.[a-z0-9-]+)+)(:\d{1,5})?(/[a-z-]*\d?)*$`),
 		url:     regexp.MustCompile(`^[a-z]+://[a-z-]+(\.[a-z-]+)*(:\d{1,5})?/?$`), // a webhook's path or generated host name is its password
 

@@ -13,6 +13,7 @@ func TestUsersAndHostsStayVisibleOnlyUnderSuchAName(t *testing.T) {
 	for variable, visible := range map[string]bool{
 		"GIT_USER=ci-builder": true, "U..username=first.last@example.com": true, "USERNAME=myorg+robot": true, "DB_HOST=10.0.0.12:5432": true,
 		"REGISTRY=123456789012.dkr.ecr.eu-west-1.amazonaws.com/team": true, "API_URL=https://git.example.com/": true, "AWS_REGION=eu-west-1": true,
+		"database=orders": true, "pullPolicy=IfNotPresent": true,
 		"PASSWORD=ci-builder": false, "U..password=ci-builder": false, "LOGIN=ci-builder": false, "USERNAME=ghp_0123456789abcdef": false,
 		"USER=builder:banana": false, "SERVER=0123456789abcdef0123": false, "HOST=https://ci:banana@example.com": false,
 		"WEBHOOK_URL=https://hooks.example.com/team/alerts": false, "WEBHOOK_URL=https://eo3x9k2m.example.com": false,
@@ -56,7 +57,7 @@ func TestCacheIsRefusedOnlyForTheTasksOwnKey(t *testing.T) {
 	known.add("$CONFIG", login+inBase64("ci:Zq7t0ken")+`"}}}`)
 	dir := t.TempDir()
 	for content, want := range map[string]string{
-		other + inBase64(other) + inBase64(login+"YTpi"): "", own: "move /ssh/key to a ConfigMap", inBase64("x" + own): "is in file",
+		other + inBase64(other) + inBase64(login+"YTpi"): "", own: "If key holds no secret", inBase64("x" + own): "is in file",
 		"T3duS2V5Qm9keTEyMzQ1Njc4OQ": "is in file", "password=Zq7t0ken": "is in file", inBase64("me:Zq7t0ken"): "is in file",
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "file"), []byte(content), 0o600))

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"os"
 
 	"millrace/internal/base/secretmarks"
 )
@@ -25,6 +26,16 @@ func secretsIn(results []result, known *secrets) (found []string) {
 		}
 	}
 	return found
+}
+
+// maskMessage masks a termination message, which the kubelet copies to the pod's status. It keeps only the end, as the kubelet does.
+func maskMessage(file string, known *secrets) error {
+	const keptBytes = 64 << 10
+	text, _ := os.ReadFile(file) // most containers have no message
+	if len(text) == 0 {
+		return nil
+	}
+	return os.WriteFile(file, new(stream).mask(known.matcher(), text[max(0, len(text)-keptBytes):], true), 0o666)
 }
 
 // appendSpans appends each part of text that a stream would replace.

@@ -77,7 +77,8 @@ func scanFiles(known *secrets, dir string, names iter.Seq2[string, error]) error
 			continue
 		}
 		if source := known.nameOf(pattern); source != "" {
-			return fmt.Errorf("a secret of the task is in %s; cache a directory without that file, or move %s to a ConfigMap if it is no secret", name, source)
+			return fmt.Errorf("a secret of the task is in %s; cache a directory without that file. If %s holds no secret, move it to a ConfigMap",
+				name, filepath.Base(source)) // the rest of a file's path is Millrace's choice
 		}
 		return fmt.Errorf("a secret of the task is in %s; cache a directory without that file", name)
 	}

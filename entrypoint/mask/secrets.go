@@ -112,8 +112,12 @@ func (s *secrets) isPublic(key, value string) bool {
 
 // add records a value and the credentials inside it. If one cannot be masked and name is set, the log will say so.
 func (s *secrets) add(name, value string) {
-	if lines, hasPublic := s.public.secretLines(value); len(lines) > 0 || !hasPublic {
+	lines, hasPublic := s.public.secretLines(value)
+	if len(lines) > 0 || !hasPublic {
 		s.addAny(name, value)
+	}
+	if len(value) <= maxEncodedValueBytes {
+		s.addAny("", tokensIn(lines)...)
 	}
 	for _, c := range s.finder.find(value) {
 		if name == "" || c.name == "" {

@@ -20,6 +20,7 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/base/pure"
+	"millrace/internal/base/secretmarks"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -219,7 +220,8 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 		return attempt{tries: tries + 1, uncached: true, closed: true}
 	case errors.Is(err, ErrUnverifiable):
 		about := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Namespace: run.Namespace, Name: run.Name, UID: run.UID}
-		m.parts.Recorder.Event(about, corev1.EventTypeNormal, "NotPrestarted", fmt.Sprintf("the pod of %q is not prestarted, because %v", u.Run.Name, err))
+		because := secretmarks.Parse(u.Run.Annotations[crds.AnnotationSecretMarks]).Hide(err.Error()) // it may quote an image from a result
+		m.parts.Recorder.Event(about, corev1.EventTypeNormal, "NotPrestarted", fmt.Sprintf("the pod of %q is not prestarted, because %s", u.Run.Name, because))
 		return attempt{closed: true}
 	case apierrors.IsAlreadyExists(err):
 		return attempt{tries: tries + 1, closed: true}

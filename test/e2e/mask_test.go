@@ -187,7 +187,7 @@ spec:
        command: [sh, -c, 'test -t 1 && test -t 2 && echo "terminal $value"; touch /s/terminal; exec sleep 600']}
     - {name: default, image: busybox, envFrom: *token, volumeMounts: *shared, args: [sh, -c, 'echo "default $value"; touch /s/default; exec sleep 600']}
     - {name: native, image: busybox, restartPolicy: Always, envFrom: *token, script: 'echo "native $value"; exec sleep 600'}
-    - {name: brief, image: busybox, envFrom: *token, script: 'printf "brief $value"'}
+    - {name: brief, image: busybox, envFrom: *token, script: 'printf "brief $value" | tee /dev/termination-log'}
     steps:
     - {name: unreadable, image: busybox, script: echo ran, securityContext: {runAsUser: 1000}}
     - name: small
@@ -199,6 +199,7 @@ spec:
       volumeMounts: *shared
       script: sleep 600 & until [ -e /s/terminal -a -e /s/default ]; do sleep 0.1; done; echo ran`)
 	s.completes("taskrun/run", "", "Succeeded")
+	s.wantField("taskrun/run", `.status.sidecars[?(@.name=="brief")].terminated.message`, "brief ***")
 	for container, want := range map[string]string{
 		"step-unreadable": "ran", "step-small": "***", "step-background": "ran",
 		"sidecar-terminal": "terminal ***", "sidecar-default": "default ***", "sidecar-native": "native ***", "sidecar-brief": "brief ***",

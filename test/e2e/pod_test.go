@@ -73,6 +73,14 @@ func TestFeatureFlagsEnableNativeSidecarsAndResultsFromLogs(t *testing.T) {
 	if got := s.field("pod/"+r.Status.PodName, "{.spec.initContainers[*].name}"); !strings.Contains(got, "sidecar-slow") {
 		t.Errorf("init containers: %q, want the sidecar", got)
 	}
+	s.must("create", "secret", "generic", "token", "--from-literal=TOKEN=made-up-token")
+	s.create(runYAML("TaskRun", "secret", `taskSpec: {results: [{name: r}],
+  steps: [{image: busybox, envFrom: [{secretRef: {name: token}}], script: 'printf "%03000d $TOKEN" 0 >$(results.r.path)'}]}`))
+	s.untilReason("secret", "Succeeded")
+	s.wantField("taskrun/secret", ".status.results[0].value", strings.Repeat("0", 3000)+" made-up-token")
+	if log := s.must("logs", "secret-pod", "--all-containers"); log == "" || strings.Contains(log, "made-up-token") {
+		t.Errorf("the pod's log is %q, want the encrypted result", log)
+	}
 }
 
 func TestEvictedPodIsRetried(t *testing.T) {

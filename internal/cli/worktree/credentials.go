@@ -25,8 +25,10 @@ var (
 		dataExtension + `$|\.key$`)
 	// publicName matches templates and public keys.
 	publicName = regexp.MustCompile(`[._-](example|sample|template|dist|pub)$`)
-	// privateKey matches a private key in PEM format, also inside a JSON string as in the key of a cloud account.
-	privateKey = regexp.MustCompile(`-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[nr])+([A-Za-z0-9+/]{40}|Proc-Type:)`)
+	// privateKey matches a private key in PEM format, also inside a JSON string as in the key of a cloud account. It also
+	// matches a login in Docker's config.
+	privateKey = regexp.MustCompile(`-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[nr])+([A-Za-z0-9+/]{40}|Proc-Type:)|` +
+		`"auths"\s*:(?s:.*)"(auth|password|identitytoken)"\s*:\s*"[^"]`)
 	// keyExtension matches the names of the files whose content is searched for privateKey.
 	keyExtension = regexp.MustCompile(`^\.?[^.]*$|\.(pem|key|p8|asc|json|ya?ml)$`)
 )

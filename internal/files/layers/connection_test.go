@@ -136,7 +136,7 @@ func TestEachServerIsReachedOnlyAsThePolicyAllows(t *testing.T) {
 		{"fd00::2", secure, "https://auth.example", "http://[fd00::2]:9000", ""},
 		{"127.0.0.1,127.0.0.2", "http://127.0.0.1:5000", "http://127.0.0.1:5001", "http://127.0.0.2:9000", ""},
 		{"none", service, "", "", "registry.ci.svc:5000 serves plain HTTP, but TLS is required; serve it with TLS, or allow plain HTTP with this line " +
-			`in the ConfigMap config-defaults: workspace-plain-http: "registry.ci.svc:5000"`},
+			`in the ConfigMap config-defaults of Millrace's namespace: workspace-plain-http: "registry.ci.svc:5000"`},
 		{"auto", private, "", "", "10.0.0.1:5000 serves plain HTTP, but TLS is required"},
 		{"auto", secure, "", "http://10.0.0.2", "refers to http://10.0.0.2, but TLS is required"},
 		{"10.0.0.1:5000", private, "", "http://10.0.0.2:9000", `workspace-plain-http: "10.0.0.1:5000,10.0.0.2:9000"`},

@@ -80,5 +80,6 @@ func (p Policy) String() string { return cmp.Or(strings.Join(p.hosts, ","), None
 func (p Policy) Remedy(host string) string {
 	u := url.URL{Host: host}
 	entries := append(slices.Clone(p.hosts), canonical(u.Hostname(), cmp.Or(u.Port(), "80")))
-	return fmt.Sprintf("serve it with TLS, or allow plain HTTP with this line in the ConfigMap config-defaults: %s: %q", Setting, strings.Join(entries, ","))
+	return fmt.Sprintf("serve it with TLS, or allow plain HTTP with this line in the ConfigMap config-defaults of Millrace's namespace: %s: %q",
+		Setting, strings.Join(entries, ","))
 }

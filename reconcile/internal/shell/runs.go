@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/secretmarks"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/reconcile/internal/beside"
@@ -138,6 +139,6 @@ func (s *Runs[T, R]) Event(run R, eventType, reason, message string) {
 		s.Recorder.Event(&corev1.ObjectReference{
 			APIVersion: crds.APIVersion, Kind: s.Kind, Namespace: run.GetNamespace(), Name: run.GetName(),
 			UID: run.GetUID(), ResourceVersion: run.GetResourceVersion(),
-		}, eventType, reason, message)
+		}, eventType, reason, secretmarks.Parse(run.GetAnnotations()[crds.AnnotationSecretMarks]).Hide(message))
 	}
 }

@@ -44,6 +44,9 @@ func (p *Pass) readResultsLog(ctx context.Context) error {
 	if transient && time.Since(status.FinishedAt(p.Pod)) < logRetryPeriod {
 		return fmt.Errorf("read results from the container log: %w", err)
 	}
+	if err == nil {
+		log, err = status.ResultsInLog(p.Pod, log)
+	}
 	p.ResultsLogErr = err
 	p.ResultsLog = append([]byte{}, log...)
 	return nil

@@ -79,7 +79,7 @@ reconcile/internal/features/caches: [crds, crds/validation, internal/base/buildt
   reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, test/util/fixture, test/util/require]
 reconcile/internal/features/failedlog: [crds, internal/base/notes, internal/base/pure, reconcile/call, reconcile/internal/taskrun,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status]
-reconcile/internal/features/failures: [crds, internal/base/notes, internal/base/pure, reconcile/internal/pipelinerun,
+reconcile/internal/features/failures: [crds, internal/base/notes, internal/base/pure, internal/base/secretmarks, reconcile/internal/pipelinerun,
   reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
   reconcile/internal/pipelinerun/runinfo, reconcile/internal/taskrun, reconcile/internal/taskrun/plan]
 reconcile/internal/features/groups: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, reconcile/concurrency,
@@ -90,8 +90,10 @@ reconcile/internal/features/groups: [crds, internal/base/externalqueue, internal
 reconcile/internal/features/local: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/files/edits,
   reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun,
   reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/resolution]
-reconcile/internal/features/masking: [crds, crds/validation, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
-  test/util/fixture, test/util/require]
+reconcile/internal/features/masking: [crds, crds/validation, internal/base/notes, internal/base/pure, internal/base/secretmarks, reconcile/internal/pipelinerun,
+  reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
+  reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan,
+  reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, test/util/fixture, test/util/require]
 reconcile/internal/features/memory: [crds, internal/retrymemory, reconcile/internal/features/reserve, reconcile/internal/taskrun,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec, test/util/fixture]
@@ -159,7 +161,7 @@ reconcile/internal/pipelinerun/scope: [crds, crds/graph, crds/reference, reconci
 reconcile/internal/pipelinerun_test: [reconcile/internal/features]
 reconcile/internal/placement: [crds, crds/defaulting]
 reconcile/internal/rejection: []
-reconcile/internal/shell: [crds, reconcile, reconcile/call, reconcile/internal/beside]
+reconcile/internal/shell: [crds, internal/base/secretmarks, reconcile, reconcile/call, reconcile/internal/beside]
 reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/mounted, internal/base/notes,
   internal/base/pure, internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule,
   reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
@@ -186,8 +188,8 @@ reconcile/internal/taskrun/workspace: [crds, crds/validation, reconcile/internal
 reconcile/internal/taskrun_test: [reconcile/internal/features]
 reconcile/pipelinerun: [crds, indexer, reconcile, reconcile/call, reconcile/concurrency, reconcile/internal/features, reconcile/internal/pipelinerun,
   reconcile/internal/pipelinerun/planner, reconcile/prestart, reconcile/resolution, test/simulation/apiserver, test/util/require, test/util/testserver, wire]
-reconcile/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/objectstate, reconcile, reconcile/call,
-  reconcile/coschedule, reconcile/internal/taskrun/pod, test/util/reconciletest, wire, workqueue]
+reconcile/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/base/secretmarks, internal/objectstate, reconcile,
+  reconcile/call, reconcile/coschedule, reconcile/internal/taskrun/pod, test/util/reconciletest, wire, workqueue]
 reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/mounted, internal/base/pac, internal/base/pure, internal/base/velero,
   reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo, reconcile/variables, test/util/require]
 reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/velero, internal/base/yamlread, internal/origin,

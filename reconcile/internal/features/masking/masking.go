@@ -19,7 +19,7 @@ import (
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{Pod: pod.Feature{Resize: makeRoom, Add: addToPod}, Plan: plan.Feature{Message: hideInMessage, End: recordMarks}}
+	return taskrun.Feature{Pod: pod.Feature{Resize: makeRoom, Add: addToPod}, Plan: plan.Feature{Message: hideInMessage, End: recordMarks}, Rejected: dropRoom}
 }
 
 const (

@@ -77,7 +77,7 @@ func TestTaskIsMaskedIfItHasASecret(t *testing.T) {
 }
 
 func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
-	const masked = "/tekton/bin/entrypoint sidecar -mask filter -mask -alone -mask " + accountTokenPath + " -- "
+	const masked = "/tekton/bin/entrypoint sidecar -mask filter -mask -alone -mask -message=/dev/termination-log -mask " + accountTokenPath + " -- "
 	for _, c := range []struct{ name, annotations, sidecar, want string }{
 		{"a command", "", "command: [proxy], args: [-v], " + fromSecret, masked + "proxy -v FallbackToLogsOnError"},
 		{"no Secret", "", "command: [proxy]", "proxy FallbackToLogsOnError"},
@@ -97,19 +97,13 @@ func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
 }
 
 func TestSmallMemoryLimitGetsRoomForTheFilter(t *testing.T) {
-	for _, c := range []struct{ name, resources, limitRange, want string }{
-		{"a small limit", "limits: {memory: 16Mi}, requests: {memory: 8Mi}", "", "8Mi 32Mi"},
-		{"an equal request", "limits: {memory: 16Mi}, requests: {memory: 16Mi}", "", "32Mi 32Mi"},
-		{"a large limit", "limits: {memory: 129Mi}", "", "0 129Mi"},
-		{"no limit", "", "", "0 0"},
-		{"room below the maximum", "limits: {memory: 16Mi}", "{type: Container, max: {memory: 32Mi}}", "0 32Mi"},
-		{"no room below the maximum", "limits: {memory: 17Mi}", "{type: Container, max: {memory: 32Mi}}", "0 17Mi"},
-		{"a maximum for the pod", "limits: {memory: 16Mi}", "{type: Pod, max: {memory: 1Gi}}", "0 16Mi"},
-		{"a ratio", "limits: {memory: 16Mi}", "{type: Container, maxLimitRequestRatio: {memory: 2}}", "0 16Mi"},
+	for _, c := range []struct{ name, resources, want string }{
+		{"a small limit", "limits: {memory: 16Mi}, requests: {memory: 8Mi}", "8Mi 32Mi"},
+		{"an equal request", "limits: {memory: 16Mi}, requests: {memory: 16Mi}", "32Mi 32Mi"},
+		{"a large limit", "limits: {memory: 129Mi}", "0 129Mi"},
+		{"no limit", "", "0 0"},
 	} {
-		r := podOf("", `{steps: [{image: i, command: [c], computeResources: {`+c.resources+`}, `+fromSecret+`}]}`, func(in *pod.Input) {
-			fixture.Check(yaml.UnmarshalStrict([]byte("[{spec: {limits: ["+c.limitRange+"]}}]"), &in.LimitRanges))
-		}).Spec.Containers[0].Resources
+		r := podOf("", `{steps: [{image: i, command: [c], computeResources: {`+c.resources+`}, `+fromSecret+`}]}`, nil).Spec.Containers[0].Resources
 		if got := r.Requests.Memory().String() + " " + r.Limits.Memory().String(); got != c.want {
 			t.Errorf("%s: got the request and limit %s, want %s", c.name, got, c.want)
 		}

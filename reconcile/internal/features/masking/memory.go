@@ -7,11 +7,14 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"millrace/crds"
+	"millrace/internal/base/notes"
+	"millrace/reconcile/internal/taskrun"
+	"millrace/reconcile/internal/taskrun/plan"
 	"millrace/reconcile/internal/taskrun/pod"
 )
 
-// The filter runs in the container that it masks, so it takes filterBytes from that container's memory limit. A limit above
-// smallLimitBytes stays as it is, because a policy or a quota may allow exactly that much.
+// The filter runs in the container that it masks, so it takes up to filterBytes from that container's memory limit. That hardly
+// matters to a limit above smallLimitBytes.
 const (
 	filterBytes     = 16 << 20 // enough for a Secret of the largest size
 	smallLimitBytes = 128 << 20
@@ -31,8 +34,7 @@ func withRoomForFilter(d *pod.Draft, r corev1.ResourceRequirements) corev1.Resou
 	limit := r.Limits.Memory().Value()
 	raised := resource.NewQuantity(limit+filterBytes, resource.BinarySI)
 	_, retriesWithMore := d.Run.Annotations[crds.AnnotationRetryMemory] // that feature owns the limit
-	rejected := slices.ContainsFunc(d.LimitRanges, func(l corev1.LimitRange) bool { return mayReject(l, raised) })
-	if limit == 0 || limit > smallLimitBytes || retriesWithMore || rejected {
+	if limit == 0 || limit > smallLimitBytes || retriesWithMore || bool(notes.Get[roomRejected](d.Notes)) {
 		return r
 	}
 	more := corev1.ResourceList{corev1.ResourceMemory: *raised}
@@ -43,9 +45,19 @@ func withRoomForFilter(d *pod.Draft, r corev1.ResourceRequirements) corev1.Resou
 	return r
 }
 
-func mayReject(limits corev1.LimitRange, raised *resource.Quantity) bool {
-	return slices.ContainsFunc(limits.Spec.Limits, func(item corev1.LimitRangeItem) bool {
-		largest := item.Max.Memory()
-		return !item.MaxLimitRequestRatio.Memory().IsZero() || !largest.IsZero() && (item.Type == corev1.LimitTypePod || largest.Cmp(*raised) < 0)
-	})
+// roomRejected is the note of a reconcile that builds the pod with the task's own limits.
+type roomRejected bool
+
+// dropRoom makes the next plan try such a pod, if a quota, a LimitRange or a policy may have rejected the raised limits.
+func dropRoom(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
+	mayBeRaised := func(c corev1.Container) bool {
+		limit := c.Resources.Limits.Memory().Value()
+		return slices.Contains(c.Args, "-mask") && limit > filterBytes && limit <= smallLimitBytes+filterBytes
+	}
+	if bool(notes.Get[roomRejected](p.Notes)) || !plan.IsQuotaExceeded(err) && !plan.MayRejectImageVolume(err) ||
+		!slices.ContainsFunc(slices.Concat(rejected.Spec.InitContainers, rejected.Spec.Containers), mayBeRaised) {
+		return false
+	}
+	p.Notes.Put(roomRejected(true))
+	return true
 }

@@ -1,10 +1,11 @@
 package masking
 
 import (
-	"context"
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
+	"unicode"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -46,7 +47,7 @@ func recordMarks(pl *plan.Planner, out *plan.Outcome) {
 		for _, report := range status.SecretReports(pl.Pod) {
 			all = append(all, report.Marks)
 			if report.Marks == "" { // the step could not say which text is secret
-				all = append(all, secretmarks.Of(valuesOf(report.Results, out.Status.Results)...).String())
+				all = append(all, secretmarks.Of(possibleSecrets(report.Results, out.Status.Results)...).String())
 			}
 		}
 	}
@@ -56,29 +57,21 @@ func recordMarks(pl *plan.Planner, out *plan.Outcome) {
 	}
 }
 
-// valuesOf returns the texts of a step's results, and the elements of those that are JSON. A step reports none if the results sidecar does that.
-func valuesOf(reported []string, ofTask []crds.TaskRunResult) (values []string) {
+// possibleSecrets returns the texts of a step's results, the elements of those that are JSON, and each word in them that could be a token.
+// A step reports no texts if the results sidecar does that.
+func possibleSecrets(reported []string, ofTask []crds.TaskRunResult) (texts []string) {
 	if len(reported) == 0 {
-		return secretmarks.Strings(pure.Map(ofTask, func(r crds.TaskRunResult) crds.ParamValue { return r.Value }))
+		reported = secretmarks.Strings(pure.Map(ofTask, func(r crds.TaskRunResult) crds.ParamValue { return r.Value }))
 	}
 	for _, text := range reported {
-		values = append(append(values, text), secretmarks.Strings(json.RawMessage(text))...)
+		texts = slices.Concat(texts, []string{text}, secretmarks.Strings(json.RawMessage(text)))
+		for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`"'\,;:=&?/@`, r) }) {
+			if strings.ContainsFunc(word[1:], unicode.IsLetter) && strings.ContainsFunc(word[1:], func(r rune) bool { return !unicode.IsLower(r) }) {
+				texts = append(texts, word)
+			}
+		}
 	}
-	return values
-}
-
-func addMarksResult(_ context.Context, _ *pipelinerun.Pass, child metav1.Object, results []crds.TaskRunResult) ([]crds.TaskRunResult, error) {
-	var marks string
-	switch run := child.(type) {
-	case *crds.TaskRun:
-		marks = run.Status.Annotations[crds.AnnotationSecretMarks]
-	case *crds.PipelineRun:
-		marks = run.Status.Annotations[crds.AnnotationSecretMarks]
-	}
-	if marks == "" {
-		return results, nil
-	}
-	return append(slices.Clip(results), crds.TaskRunResult{Name: marksResult, Value: crds.NewString(marks)}), nil
+	return texts
 }
 
 // knownMarks returns the marks of the run's own params, and of the results that it has read. It has read every result that it uses.

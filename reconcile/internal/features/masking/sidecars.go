@@ -1,6 +1,7 @@
 package masking
 
 import (
+	"cmp"
 	"path"
 	"slices"
 
@@ -23,7 +24,7 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		switch {
 		case !isGivenSecrets(d, c) && len(passed) == 0:
 		case modeOf(d) != never && len(c.Command) > 0 && !isInitSystem(c.Command[0]):
-			filter := filterFor(d, c, passed, "-alone")
+			filter := filterFor(d, c, passed, "-alone", "-message="+cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault))
 			c = withFilter(c, filter)
 			c.Resources = withRoomForFilter(d, c.Resources)
 			a.Programs, a.Volumes = []string{maskProgramPathInImage}, pod.AppendNew(a.Volumes, filter.Volumes...)

@@ -2,11 +2,14 @@ package status
 
 import (
 	"bytes"
+	"cmp"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/internal/base/logcipher"
+	"millrace/reconcile/internal/taskrun/layout"
 )
 
 // A step prints its termination message to its log if only the working directory initializers
@@ -44,6 +47,18 @@ func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
 			state.Message = plain
 		}
 	}
+}
+
+// ResultsInLog returns the results sidecar's log, decrypted if that container has reported a key. Its other lines are the entrypoint's remarks.
+func ResultsInLog(pod *corev1.Pod, log []byte) ([]byte, error) {
+	exit := cmp.Or(ContainerStatus(pod, layout.ResultsSidecarName).State.Terminated, &corev1.ContainerStateTerminated{})
+	key, encrypted := strings.CutPrefix(exit.Message, messageInLog+" ")
+	if !encrypted {
+		return log, nil
+	}
+	lines := slices.DeleteFunc(strings.Split(string(log), "\n"), func(line string) bool { return strings.Contains(line, " ") })
+	plain, err := logcipher.Decrypt(strings.Join(lines, ""), key)
+	return []byte(plain), err
 }
 
 // messageWasRestored reports whether RestoreMessage has replaced the placeholder messageInLog since the state was recorded.
