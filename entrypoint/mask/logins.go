@@ -20,6 +20,9 @@ func tokensIn(lines []string) (tokens []string) {
 		if len(line) > maxPatternBytes || !strings.ContainsAny(line, " :") { // it is a token itself, or part of a key
 			continue
 		}
+		if item, ok := strings.CutPrefix(line, "- "); ok && !strings.ContainsAny(item, " :") && strings.ContainsAny(item, "0123456789") {
+			tokens = append(tokens, strings.Trim(item, `"'`))
+		}
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return !isAlphanumeric(r) && r != '_' && r != '-' }) {
 			if looksGenerated(word) && strings.ContainsAny(word, "0123456789") {
 				tokens = append(tokens, word)

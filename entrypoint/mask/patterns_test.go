@@ -95,6 +95,7 @@ func TestGeneratedWordInsideAValueIsMasked(t *testing.T) {
 	for _, value := range []string{"apiKeys:\n- " + word + "\n", "A=b\nHOOK=https://hooks.example.com/services/T1/" + word, "https://example.com/" + word} {
 		require.Equal(t, maskWhole(matcherFor(value), word+" services"), "*** services")
 	}
+	require.Equal(t, maskWhole(matcherFor("keys:\n- 'sh0rt!key'\n- frontend\n"), "sh0rt!key frontend"), "*** frontend")
 }
 
 func TestShortAndCommonValuesAreLeftOutByName(t *testing.T) {

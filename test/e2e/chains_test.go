@@ -140,7 +140,7 @@ spec:
 	require.Contains(s.t, s.must("logs", "r-notify-pod"), "line-42")
 	for _, object := range []string{"taskrun/r-notify", "pipelinerun/r"} {
 		_, statement := s.provenance(object)
-		require.Contains(s.t, statement, "notify")
+		require.Contains(s.t, statement, "FAILURES")
 		require.Equal(s.t, strings.Contains(statement, "line-42"), false)
 	}
 }

@@ -90,10 +90,10 @@ reconcile/internal/features/groups: [crds, internal/base/externalqueue, internal
 reconcile/internal/features/local: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/files/edits,
   reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun,
   reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/resolution]
-reconcile/internal/features/masking: [crds, crds/validation, internal/base/notes, internal/base/pure, internal/base/secretmarks, reconcile/internal/pipelinerun,
-  reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
-  reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan,
-  reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, test/util/fixture, test/util/require]
+reconcile/internal/features/masking: [crds, crds/graph, crds/validation, internal/base/notes, internal/base/pure, internal/base/secretmarks,
+  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun,
+  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, test/util/fixture,
+  test/util/require]
 reconcile/internal/features/memory: [crds, internal/retrymemory, reconcile/internal/features/reserve, reconcile/internal/taskrun,
   reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
   reconcile/internal/taskrun/taskspec, test/util/fixture]

@@ -2,7 +2,6 @@ package masking
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -10,14 +9,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/notes"
 	"millrace/internal/base/pure"
 	"millrace/internal/base/secretmarks"
 	"millrace/reconcile/internal/pipelinerun"
 	"millrace/reconcile/internal/pipelinerun/children"
-	"millrace/reconcile/internal/pipelinerun/dag"
-	"millrace/reconcile/internal/pipelinerun/failure"
-	"millrace/reconcile/internal/pipelinerun/planner"
 	"millrace/reconcile/internal/pipelinerun/runstatus"
 	"millrace/reconcile/internal/taskrun/plan"
 	"millrace/reconcile/internal/taskrun/status"
@@ -31,9 +26,7 @@ const marksResult = "(secrets)"
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
 func PipelineRuns() pipelinerun.Feature {
-	return pipelinerun.Feature{
-		Results: addMarksResult, Plan: planner.Feature{BeforeTask: noteMarks}, Children: children.Feature{Finish: markChild}, Report: markAndHide,
-	}
+	return pipelinerun.Feature{Results: addMarksResult, Children: children.Feature{Finish: markChild}, Report: markAndHide}
 }
 
 func hideInMessage(pl *plan.Planner, message string) string {
@@ -75,31 +68,22 @@ func possibleSecrets(reported []string, ofTask []crds.TaskRunResult) (texts []st
 }
 
 // knownMarks returns the marks of the run's own params, and of the results that it has read. It has read every result that it uses.
-func knownMarks(run *crds.PipelineRun, d *dag.DAG) secretmarks.Set {
+func knownMarks(run *crds.PipelineRun, read map[string][]crds.TaskRunResult) secretmarks.Set {
 	all := []string{run.Annotations[crds.AnnotationSecretMarks], run.Status.Annotations[crds.AnnotationSecretMarks]}
-	if d != nil {
-		for results := range maps.Values(d.Results) {
-			if i := slices.IndexFunc(results, func(r crds.TaskRunResult) bool { return r.Name == marksResult }); i >= 0 {
-				all = append(all, results[i].Value.StringVal)
-			}
+	for _, results := range read {
+		if i := slices.IndexFunc(results, func(r crds.TaskRunResult) bool { return r.Name == marksResult }); i >= 0 {
+			all = append(all, results[i].Value.StringVal)
 		}
 	}
 	return secretmarks.Parse(all...)
 }
 
-func noteMarks(d *dag.DAG, t *dag.Task, all *notes.Set) *failure.Failure {
-	if len(t.Refs) == 0 && !t.Final && d.Scope.Run.Annotations[crds.AnnotationSecretMarks] == "" { // no result can reach the task
-		return nil
+// markChild also hides secrets in the list of failures, which can quote why another child was invalid.
+func markChild(parent *crds.PipelineRun, req children.Request, child *metav1.ObjectMeta, spec any) {
+	if len(req.Task.Refs) == 0 && !req.Task.Final && parent.Annotations[crds.AnnotationSecretMarks] == "" { // no result can reach the task
+		return
 	}
-	if marks := knownMarks(d.Scope.Run, d); len(marks) > 0 {
-		all.Put(marks)
-	}
-	return nil
-}
-
-// markChild also hides secrets in the list of failures, which can quote why the API server has rejected another child.
-func markChild(req children.Request, child *metav1.ObjectMeta, spec any) {
-	known := notes.Get[secretmarks.Set](req.Notes)
+	known := knownMarks(parent, req.Results)
 	if marks := known.In(spec); len(marks) > 0 {
 		metav1.SetMetaDataAnnotation(child, crds.AnnotationSecretMarks, marks.String())
 	}
@@ -110,7 +94,11 @@ func markChild(req children.Request, child *metav1.ObjectMeta, spec any) {
 
 // markAndHide hides secrets in a PipelineRun's message. Its results, when expressions and display names keep their values, as in Tekton.
 func markAndHide(b *runstatus.Builder, r *runstatus.Report) {
-	known := knownMarks(b.Run, b.DAG)
+	var read map[string][]crds.TaskRunResult
+	if b.DAG != nil {
+		read = b.DAG.Results
+	}
+	known := knownMarks(b.Run, read)
 	r.Condition.Message = known.Hide(r.Condition.Message)
 	if marks := known.In(r.Status); len(marks) > 0 {
 		r.Status.Annotations = pure.Merged(r.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})

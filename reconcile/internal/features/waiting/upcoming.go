@@ -49,7 +49,9 @@ func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []
 	}
 	for i, combination := range combinations[:min(limit, t.MaxChildren, len(combinations))] {
 		name := runinfo.ChildName(p.Run, t.Name, i, len(combinations))
-		run, err := p.ChildBuilder.TaskRun(children.Request{Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure()})
+		run, err := p.ChildBuilder.TaskRun(children.Request{
+			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), Results: p.DAG.Results,
+		})
 		if err != nil || p.DAG.Scope.Vars.Overspent() != nil || expand.HasPending(run.Spec.TaskRef) || run.Annotations[crds.AnnotationConcurrencyGroup] != "" {
 			return nil
 		}

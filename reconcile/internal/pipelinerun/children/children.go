@@ -50,16 +50,17 @@ type Feature struct {
 	// Annotate adds to the annotations of a child that binds these workspaces. An error fails the run.
 	Annotate func(b *Builder, req Request, kind string, annotations map[string]string, workspaces []crds.WorkspacePipelineTaskBinding) error
 	// Finish adds to the metadata of a child whose spec is final.
-	Finish func(req Request, child *metav1.ObjectMeta, spec any)
+	Finish func(parent *crds.PipelineRun, req Request, child *metav1.ObjectMeta, spec any)
 }
 
 // A Request identifies the child to build.
 type Request struct {
 	Task          *graph.Node
 	Name          string
-	Combination   crds.Params // nil without a matrix
-	IgnoreFailure bool        // the task has onError: continue
-	Notes         notes.Set   // from planner.Feature.BeforeTask
+	Combination   crds.Params                     // nil without a matrix
+	IgnoreFailure bool                            // the task has onError: continue
+	Notes         notes.Set                       // from planner.Feature.BeforeTask
+	Results       map[string][]crds.TaskRunResult // those that the run has read, by child
 }
 
 // A Builder builds the children of one run. Each plan creates a new Builder.
@@ -292,7 +293,7 @@ func (b *Builder) annotate(req Request, kind string, annotations map[string]stri
 func (b *Builder) finish(req Request, child *metav1.ObjectMeta, spec any) {
 	for _, f := range b.config.Features {
 		if f.Finish != nil {
-			f.Finish(req, child, spec)
+			f.Finish(b.scope.Run, req, child, spec)
 		}
 	}
 }

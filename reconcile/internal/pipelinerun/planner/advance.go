@@ -158,7 +158,7 @@ func (p *Planner) startTask(t *dag.Task, inputs notes.Set) (creates []Action, _ 
 			return false, nil
 		}
 		action, err := createChild(p.ChildBuilder, t.Kind(), children.Request{
-			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), Notes: inputs,
+			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), Notes: inputs, Results: p.DAG.Results,
 		})
 		if create, ok := action.(CreateTaskRun); ok && err == nil {
 			if invalid := check.Child(create.Run, p.Config.Check); invalid != nil {
