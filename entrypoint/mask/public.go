@@ -19,7 +19,7 @@ const words = `([A-Z]?[a-z]{0,15}\d{0,2}([-_.@+$]|$))+`
 
 func newPublicFinder() publicFinder {
 	return publicFinder{
-		nameKey: regexp.MustCompile(`(?i)(user|name|email|namespace|region|database|bucket|project|policy|cluster|context|kind|type|version|helper)$`),
+		nameKey: regexp.MustCompile(`(?i)(name|email|namespace|region|database|bucket|project|policy|cluster|context|kind|type|version|helper)$`),
 		hostKey: regexp.MustCompile(`(?i)(host|hostname|server|registry|domain)$`),
 		urlKey:  regexp.MustCompile(`(?i)(url|uri|endpoint)$`),
 		words:   regexp.MustCompile(`^` + words + `$|^([A-Z][a-z]{1,15}){2,4}$`),
@@ -34,6 +34,13 @@ func newPublicFinder() publicFinder {
 
 // isPublicValue reports whether text is a user, a host or a similar name, and key says so.
 func (f publicFinder) isPublicValue(key, text string) bool {
+	lower := strings.ToLower(key)
+	if strings.HasSuffix(lower, "known_hosts") {
+		return !strings.Contains(text, "PRIVATE KEY")
+	}
+	if strings.HasSuffix(lower, "user") || strings.HasSuffix(lower, "username") { // a user can be DOMAIN\name, or too short for a token
+		return !strings.ContainsAny(text, ":\n") && len(text) < minTokenBytes || f.words.MatchString(strings.ReplaceAll(text, `\`, "."))
+	}
 	return f.nameKey.MatchString(key) && f.words.MatchString(text) ||
 		f.hostKey.MatchString(key) && f.host.MatchString(text) ||
 		f.urlKey.MatchString(key) && f.url.MatchString(text)

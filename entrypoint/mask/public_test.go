@@ -13,7 +13,7 @@ func TestUsersAndHostsStayVisibleOnlyUnderSuchAName(t *testing.T) {
 	for variable, visible := range map[string]bool{
 		"GIT_USER=ci-builder": true, "U..username=first.last@example.com": true, "USERNAME=myorg+robot": true, "DB_HOST=10.0.0.12:5432": true,
 		"REGISTRY=123456789012.dkr.ecr.eu-west-1.amazonaws.com/team": true, "API_URL=https://git.example.com/": true, "AWS_REGION=eu-west-1": true,
-		"database=orders": true, "pullPolicy=IfNotPresent": true,
+		`USER=corp\me@example.test`: true, "DB_USER=svc0042x": true, "known_hosts=any key": true, "database=orders": true, "pullPolicy=IfNotPresent": true,
 		"PASSWORD=ci-builder": false, "U..password=ci-builder": false, "LOGIN=ci-builder": false, "USERNAME=ghp_0123456789abcdef": false,
 		"USER=builder:banana": false, "SERVER=0123456789abcdef0123": false, "HOST=https://ci:banana@example.com": false,
 		"WEBHOOK_URL=https://hooks.example.com/team/alerts": false, "WEBHOOK_URL=https://eo3x9k2m.example.com": false,
