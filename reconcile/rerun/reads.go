@@ -103,6 +103,8 @@ func describeChange(kind, name, before, now string) string {
 		return ""
 	case now == Unreadable, before == Unreadable:
 		return subject + " may have changed; " + cause
+	case before == "" && now != "" && kind == mounted.Logins: // it is new, or an earlier release ran the task
+		return fmt.Sprintf("ServiceAccount %q has a login that a succeeded task did not record", name)
 	case now != before:
 		return subject + " has changed since a succeeded task read it"
 	default:

@@ -184,7 +184,7 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 		{"a changed Secret that only the failed task read", reuse, []string{
 			child("test", `{status: {annotations: {millrace.dev/reads: '{"Secret/token": "1"}'}}}`),
 		}},
-		{"a first login", `a login of ServiceAccount "default" has changed since a succeeded task read it`, []string{`versions: {Logins/default: "1"}`}},
+		{"a first login", `ServiceAccount "default" has a login that a succeeded task did not record`, []string{`versions: {Logins/default: "1"}`}},
 		{"an edited Task", `Task "clone" has changed since a succeeded task read it`, []string{`versions: {Task/clone: "2"}`}},
 		{"a deleted Task", reuse, []string{`versions: {Task/clone: null}`}},
 		{"a Secret of a task that an earlier release ran", `TaskRun "lint" did not record which definitions, ConfigMaps and Secrets it read`, []string{

@@ -30,12 +30,14 @@ func (s registrySpace) holdRecords() (check func()) {
 	s.untilField("customrun/pinned-gate", "{.metadata.name}", "pinned-gate")
 	setTasks("edited")
 
+	s.must("create", "serviceaccount", "plain") // an earlier release did not record logins, so it cannot show that they are unchanged
 	tested := func(name string) string {
 		// An earlier release did not report what a task wrote, so only readOnly shows that the PVC is unchanged.
 		test := strings.Replace(fileTask("test", "runAfter: [build]", "cat file; test $(context.taskRun.name) = retest-test"),
 			"workspaces: [{name: w}], results", "workspaces: [{name: w, readOnly: true}], results", 1)
-		return runOnPVC(name, "millrace.dev/reuse-key: 4b825dc642cb6eb9a060e54bf8d69288fbee4904, millrace.dev/cache-branch: main", ownPVC,
+		run := runOnPVC(name, "millrace.dev/reuse-key: 4b825dc642cb6eb9a060e54bf8d69288fbee4904, millrace.dev/cache-branch: main", ownPVC,
 			fileTask("build", "", "echo $(context.taskRun.name) | tee file")+test, "")
+		return strings.Replace(run, "spec: {", "spec: {taskRunTemplate: {serviceAccountName: plain},", 1)
 	}
 	cached := func(name string) string {
 		return s.pipelineRun(name, `millrace.dev/cache: "c=/cache", millrace.dev/cache-branch: main`,

@@ -42,8 +42,8 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/r", "", "Succeeded")
 	s.wantOut("r-join", "before\nduring\nafter\nsibling\ndir\nfile\n750")
 	rerun := s.rerunFailed(program(t), "failed")
-	s.completes("pipelinerun/"+rerun, "", "Succeeded")
-	s.wantOut(rerun+"-b", "failed-a")
+	s.completes("pipelinerun/"+rerun, "", "Succeeded", "has a login that a succeeded task did not record") // so it may have changed
+	s.wantOut(rerun+"-b", rerun+"-a")
 	checkRecords()
 	checkReports()
 }

@@ -84,7 +84,8 @@ func (c chartTest) checkEqualsOverlays(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte("{resources: [single.yaml], components: [migrated]}"), 0o644))
 	migrated, err := runKustomize(dir)
 	must(t, err)
-	for _, settings := range of[corev1.ConfigMap](decoded(t, "settings", c.render(t, defaultNamespace, "{settings: {feature-flags: {coschedule: disabled}}}"))) {
+	withSettings := c.render(t, defaultNamespace, "{settings: {feature-flags: {coschedule: disabled}}}")
+	for _, settings := range of[corev1.ConfigMap](decoded(t, "settings", withSettings)) {
 		if settings.Name != "pipelines-info" {
 			checkKept(t, "the chart", settings)
 		}

@@ -13,7 +13,8 @@ func TestIgnoredDirectoryIsUploadedWithoutCredentials(t *testing.T) {
 	key := "-----BEGIN PRIVATE KEY-----\n" + strings.Repeat("A", 64)
 	secret := append(strings.Fields(`.env .ENV.production sub/prod.env .npmrc .netrc .git-credentials .docker/config.json .aws/config id_ed25519
 		credentials.json secrets.yaml release.jks prod.tfvars terraform.tfstate kubeconfig deploy-token.txt settings.local.json signing.key`),
-		`sub/config.json={"auths": {"r": {"auth": "Y2k6eA=="}}}`, "tls.pem="+key, "deploy="+key, `robot.json={"private_key": "`+strings.ReplaceAll(key, "\n", `\n`))
+		`sub/config.json={"auths": {"r": {"auth": "Y2k6eA=="}}}`,
+		"tls.pem="+key, "deploy="+key, `robot.json={"private_key": "`+strings.ReplaceAll(key, "\n", `\n`))
 	output := append(strings.Fields(`app app.jar token.js env.js .env.example id_ed25519.pub lib/tokens.json secrets.html slides.key`),
 		"ca.pem=-----BEGIN CERTIFICATE-----")
 	files := []string{".gitignore=dist/\n*.jar\n*.js\n*-token.txt\n*.local.json\nsigning.key"}
