@@ -139,12 +139,12 @@ func TestPrestartedTaskSeesWhatAnEarlierTaskDeployed(t *testing.T) {
       runAfter: [a]
       taskSpec:
         steps: [{name: s, image: busybox, envFrom: [{configMapRef: {name: steady, optional: true}}], script: 'echo $CONFIG'}]`))
-	want, waiting := map[string]string{"env": "broken broken", "file": "broken", "image": "broken", "steady": "steady"}, map[string]string{}
+	want, waiting := map[string]string{"env": "broken bad", "file": "bad", "image": "broken", "steady": "steady"}, map[string]string{}
 	for task := range want {
 		waiting[task] = s.untilWaitingPod("r-" + task)
 	}
 	s.must("patch", "configmap/app", "-p", `{"data":{"CONFIG":"broken"}}`)
-	s.must("patch", "secret/app", "-p", `{"stringData":{"LOGIN":"broken"}}`)
+	s.must("patch", "secret/app", "-p", `{"stringData":{"LOGIN":"bad"}}`) // too short to be masked
 	push("broken")
 	s.openGate("r", 0)
 	s.untilPipelineRun("r", "Succeeded")
