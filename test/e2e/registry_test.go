@@ -224,7 +224,6 @@ func (s registrySpace) loginsInHomeStayInTheirPod(string) {
 		withHome(fileTask("killed", "workspaces: [{name: w, subPath: sub}]", "touch own; test -s .gitconfig; touch /tmp/ready; sleep 999")),
 		fileTask("test", "", "find . -type f | sort | xargs")))
 	s.untilReason("r-clone", "Succeeded")
-	s.untilReason("r-killed", "Running") // the controller waits for a push only if the pod's status shows that a step has started
 	eventually(s.t, "the step to start", func() bool {
 		_, err := s.try("", "exec", "r-killed-pod", "-c", "step-s", "--", "test", "-e", "/tmp/ready")
 		return err == nil

@@ -21,6 +21,10 @@ import (
 // saveWait is how long the controller waits for a stopped pod to push its workspace files: the termination grace period plus 15 s.
 const saveWait = (corev1.DefaultTerminationGracePeriodSeconds + 15) * time.Second
 
+// startWait is how long the controller waits for the kubelet to report that a stopped pod had started. It is shorter than saveWait,
+// because the kubelet reports nothing while it pulls an image or waits for a volume.
+const startWait = 10 * time.Second
+
 // A stoppedAttempt is the outcome of a failed attempt whose pod is still pushing its files. It is saved in the status
 // annotation crds.StatusWorkspaceSaving, because the pod's status no longer shows the original failure once the pod is stopped.
 type stoppedAttempt struct {
@@ -31,6 +35,9 @@ type stoppedAttempt struct {
 	CommandsRan bool               `json:"commandsRan,omitempty"`
 	Transfer    string             `json:"transfer,omitempty"` // the pull or push container that was unfinished when the attempt failed
 	Until       metav1.Time        `json:"until"`
+
+	// StartUnknown is set if the pod's status showed no running steps, but may have been out of date.
+	StartUnknown bool `json:"startUnknown,omitempty"`
 
 	// Results and Artifacts move to the status only when the attempt ends, because clients take them as a sign of completion.
 	Results   []crds.TaskRunResult `json:"results,omitempty"`
@@ -52,6 +59,19 @@ func (a stoppedAttempt) String() string {
 		panic(err) // encoding strings, numbers and a time as JSON cannot fail
 	}
 	return string(raw)
+}
+
+// ran reports whether the attempt's steps may have changed files. pod is its pod, or nil.
+func (a stoppedAttempt) ran(pod *corev1.Pod) bool {
+	return a.CommandsRan || a.StartUnknown && pod != nil && status.AllStepsStarted(pod)
+}
+
+// deadline returns the time until which the controller waits for the pod's push.
+func (a stoppedAttempt) deadline(pod *corev1.Pod) time.Time {
+	if a.StartUnknown && !a.ran(pod) {
+		return a.Until.Add(startWait - saveWait)
+	}
+	return a.Until.Time
 }
 
 // stopTransfer plans for an attempt that has been stopped while it saves its files, or that must end during a pull or push.
@@ -91,16 +111,17 @@ func saveFilesFirst(pl *plan.Planner, out plan.Outcome) (plan.Plan, bool) {
 		return plan.Plan{}, false
 	}
 	ran := commandsMayHaveRun(&pl.Observation)
+	startUnknown := !ran && status.StartMayBeUnreported(pl.Pod)
 	switch {
 	case !ran && !pl.PodFromServer:
 		return plan.Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
-	case !ran && !pushStarted(pl.Pod): // nothing to save; a push that has started must finish, because a sidecar may have written files
+	case !ran && !startUnknown && !pushStarted(pl.Pod): // a push that has started must finish, because a sidecar may have written files
 		return plan.Plan{}, false
 	}
 	stopped := stoppedAttempt{
 		Pod: pl.Pod.Name, Reason: crds.TaskRunReason(failed.Reason), Message: failed.Message, Cause: pl.CauseOf(failed),
 		CommandsRan: ran, Transfer: unfinishedTransfer(&pl.Observation).Container, Until: metav1.NewTime(pl.Clock.Now.Add(saveWait)),
-		Results: runStatus.Results, Artifacts: runStatus.Artifacts,
+		StartUnknown: startUnknown, Results: runStatus.Results, Artifacts: runStatus.Artifacts,
 	}
 	runStatus.Results, runStatus.Artifacts = nil, nil
 	runStatus.Annotations = pure.Merged(runStatus.Annotations, map[string]string{crds.StatusWorkspaceSaving: stopped.String()})
@@ -109,7 +130,7 @@ func saveFilesFirst(pl *plan.Planner, out plan.Outcome) (plan.Plan, bool) {
 	if status.NeedsStop(pl.Pod) {
 		p.Actions = append(p.Actions, plan.StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
-	p.Requeue = pl.CapDelayIfPodUncached(saveWait)
+	p.Requeue = pl.CapDelayIfPodUncached(stopped.deadline(pl.Pod).Sub(pl.Clock.Now))
 	return p, true
 }
 
@@ -121,7 +142,7 @@ func awaitSavedFiles(pl *plan.Planner, stopped *stoppedAttempt) plan.Plan {
 	if owned && status.NeedsStop(pl.Pod) {
 		stop = plan.StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID}
 	}
-	if wait := stopped.Until.Sub(pl.Clock.Now); wait > 0 && owned && mayReportPush(pl.Pod) && pl.NodeProblem() == "" {
+	if wait := stopped.deadline(pl.Pod).Sub(pl.Clock.Now); wait > 0 && owned && mayReportPush(pl.Pod) && pl.NodeProblem() == "" {
 		p := plan.Plan{Why: "the stopped pod saves its files", Requeue: pl.CapDelayIfPodUncached(wait)}
 		if stop != nil {
 			p.Actions = []plan.Action{stop}

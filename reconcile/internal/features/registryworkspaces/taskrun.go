@@ -1,6 +1,7 @@
 package registryworkspaces
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -59,7 +60,7 @@ func recordFileOutcome(pl *plan.Planner, out *plan.Outcome) {
 	}
 	ran, transfer := commandsMayHaveRun(&pl.Observation), unfinishedTransfer(&pl.Observation)
 	if stopped := stoppedAttemptOf(pl.Run); stopped != nil {
-		ran, transfer = stopped.CommandsRan, unfinished{Container: stopped.Transfer}
+		ran, transfer = stopped.ran(cmp.Or(pl.Pod, pl.DeletedPod)), unfinished{Container: stopped.Transfer}
 	}
 	pod, saved, cause := pl.DeletedPod, false, "its pod is gone"
 	if pl.OwnsPod() {

@@ -193,12 +193,26 @@ func notBeforeRunStart(states []crds.StepState, pod *corev1.Pod, start *metav1.T
 	return states
 }
 
-// StepsAreBlocked reports whether it is certain that no step has run its command. A step waits until the sidecars are ready and the
-// containers of all steps have started.
+// StepsAreBlocked reports whether the pod's status shows that no step has run its command. A step waits until the sidecars are ready
+// and the containers of all steps have started.
 func StepsAreBlocked(pod *corev1.Pod) bool {
 	return !hasReadyAnnotation(pod) || slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {
 		t := s.State.Terminated
 		return s.State.Waiting != nil && s.LastTerminationState.Terminated == nil || t != nil && t.Reason != reasonNotFound && !ranBeforeTerminating(t)
+	})
+}
+
+// StartMayBeUnreported reports whether the steps may be running although the pod's status does not show it. The kubelet
+// reports containers some time after it has started them.
+func StartMayBeUnreported(pod *corev1.Pod) bool {
+	failedToStart := func(s corev1.ContainerStatus) bool { return s.State.Terminated != nil && !ranBeforeTerminating(s.State.Terminated) }
+	return MayRunSteps(pod) && hasReadyAnnotation(pod) && len(stuckContainers(pod)) == 0 && !slices.ContainsFunc(stepStatuses(pod), failedToStart)
+}
+
+// AllStepsStarted reports whether the pod's status shows that the container of every step has started.
+func AllStepsStarted(pod *corev1.Pod) bool {
+	return PodStarted(pod) && !slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {
+		return s.State.Running == nil && !ranBeforeTerminating(s.State.Terminated)
 	})
 }
 
