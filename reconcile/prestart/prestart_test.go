@@ -17,6 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/internal/base/secretmarks"
 	"millrace/test/util/reconciletest"
 )
 
@@ -296,6 +297,19 @@ func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 			r.expect(tc.want)
 		})
 	}
+}
+
+func TestEventHidesASecretFromAResult(t *testing.T) {
+	const token = "7fQx2mVd9kLp4sR"
+	withFixture(t, func(r *fixture) {
+		r.admission = []option{func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "agent-" + token}} }}
+		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+		b := upcoming("b", "a")
+		b.Run.Annotations = map[string]string{crds.AnnotationSecretMarks: secretmarks.Of(token).String()}
+		r.sync(b)
+		r.expect(`NotPrestarted: the pod of "b" is not prestarted, because a change to its inputs could go unnoticed: ` +
+			`a webhook has added the container "agent-***"`)
+	})
 }
 
 // Guarantee 7: the PVC's access mode is read from the API server once, before the pod is prestarted.

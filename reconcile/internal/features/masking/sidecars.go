@@ -2,7 +2,6 @@ package masking
 
 import (
 	"cmp"
-	"path"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -23,7 +22,7 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		}
 		switch {
 		case !isGivenSecrets(d, c) && len(passed) == 0:
-		case modeOf(d) != never && len(c.Command) > 0 && !isInitSystem(c.Command[0]):
+		case modeOf(d) != never && len(c.Command) > 0 && !pod.IsInitSystem(c.Command[0]):
 			filter := filterFor(d, c, passed, "-alone", "-message="+cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault))
 			c = withFilter(c, filter)
 			c.Resources = withRoomForFilter(d, c.Resources)
@@ -33,11 +32,6 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		}
 		a.Sidecars = append(a.Sidecars, c)
 	}
-}
-
-// isInitSystem reports whether a program must be the container's first process.
-func isInitSystem(program string) bool {
-	return slices.Contains([]string{"init", "systemd"}, path.Base(program))
 }
 
 func withFilter(c corev1.Container, filter pod.StepAddition) corev1.Container {

@@ -156,8 +156,7 @@ func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
 	signal, known := stopSignal(lookup.Image)
-	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 ||
-		slices.Contains([]string{"init", "systemd"}, path.Base(command[0])) {
+	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 || IsInitSystem(command[0]) {
 		return
 	}
 	last := b.RunVolumeMounts()[len(b.Spec.Steps)-1]
@@ -200,4 +199,9 @@ func AnnotationVolume(name, file, annotation string) corev1.Volume {
 	ref := &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + annotation + "']"}
 	source := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{Path: file, FieldRef: ref}}}
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{DownwardAPI: source}}
+}
+
+// IsInitSystem reports whether a program must be its container's first process.
+func IsInitSystem(program string) bool {
+	return slices.Contains([]string{"init", "systemd"}, path.Base(program))
 }
