@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 func TestLocalRunLifecycle(t *testing.T) {
@@ -99,21 +101,28 @@ func (s space) uploadsDoNotPileUp(cli string) {
 	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last"), `the PVC of the uploaded workspace "source" has been deleted`)
 	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
 
-	// Uploading files for a new run deletes the PVC of an earlier run that succeeded. The PVC of a failed run is kept.
+	// A new upload of a directory replaces the PVC of its earlier run that succeeded. The PVC of a failed run is kept.
 	input = strings.NewReplacer("tekton.dev/auto-cleanup-pvc", "unused",
 		"script: ls $(workspaces.source.path)", "script: ls /workspace/source/a").Replace(input)
 	dir, command := s.project(cli, input, "touch a")
 	s.expectExit(command("-w", "source=./src"), 0)
-	failed := regexp.MustCompile(`clean-\w+`).FindString(s.expectExit(command("-w", "source="+dir), 1))
+	require.NoError(s.t, os.Rename(filepath.Join(dir, "src/a"), filepath.Join(dir, "src/b")))
+	failed := regexp.MustCompile(`clean-\w+`).FindString(s.expectExit(command("-w", "source=./src"), 1))
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "exceeded quota", "These runs hold PVCs: pipelinerun/"+failed+"\n")
 }
 
 func (s space) rerunNamesTheEarlierUpload(cli string) {
-	_, command := s.project(cli, s.localInput("rerun-uses-modified-upload"), "echo ugly >a.txt")
+	input := s.localInput("rerun-uses-modified-upload")
+	_, command := s.project(cli, input, "echo ugly >a.txt")
+	s.expectExit(command("-w", "source=./src"), 1)
+	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last", "-f"), `a.txt" in the workspace "source" changed while task "check" ran`)
+	s.must("delete", "pipelineruns,pvc", "--all", "--cascade=foreground")
+
+	_, command = s.project(cli, strings.Replace(input, "echo pretty > a.txt", ":", 1), "echo ugly >a.txt")
 	s.expectExit(command("-w", "source=./src"), 1)
 	const warning = `Warning: the workspace "source" holds an earlier upload, which earlier tasks may have changed; ` +
 		"to test your local files, use millrace run\n"
-	if out := s.cliOutput(cli, 0, "rerun", "--last", "-f"); strings.Count(out, warning) != 2 || !strings.HasSuffix(out, warning) {
+	if out := s.cliOutput(cli, 1, "rerun", "--last", "-f"); strings.Count(out, warning) != 2 || !strings.HasSuffix(out, warning) {
 		s.t.Errorf("the warning is not both before and after the log:\n%s", out)
 	}
 	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].name}"), s.field("pipelineruns", "{.items[*].metadata.name}"))
