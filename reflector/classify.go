@@ -42,6 +42,7 @@ var (
 	errWatchClosedEarly    = errors.New("the API server closed the watch soon after it started")
 	errVersionWentBackward = errors.New("the API server's resourceVersion went backward")
 	errNoResourceVersion   = errors.New("the response has no resourceVersion")
+	errNotWatchable        = errors.New("the resource cannot be watched, because its list has no resourceVersion; listing it periodically")
 )
 
 // classify maps a request error, or the Status of an ERROR event, to an endReason.

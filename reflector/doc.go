@@ -45,6 +45,7 @@
 //  13. Shard support is probed before the first list. Without it, all objects arrive.
 //  14. With a [Pulse], the first success after an outage ends every reflector's backoff.
 //  15. A wrong Kind or facet type ends Run before the first list commits, even if empty.
+//  16. A resource that cannot be watched is listed again after each backoff.
 //
 // The sink may miss intermediate versions, receive a version twice, or learn of a
 // deletion only because a list omits the object. The FIFO handles all three cases.

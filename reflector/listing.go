@@ -3,6 +3,7 @@ package reflector
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,6 +27,7 @@ type listProgress struct {
 	checkPending  bool
 	wrongKindErrs []error
 	deliveredItem bool // true once Sink.Item has been called
+	isList        bool // true if the last page had the kind of a list
 }
 
 func (l *listProgress) readPage(ctx context.Context, request *rest.Request, opts metav1.ListOptions) (wire.ListMeta, error) {
@@ -36,6 +38,7 @@ func (l *listProgress) readPage(ctx context.Context, request *rest.Request, opts
 	defer s.close()
 	l.begin()
 	meta, err := l.reflector.readList(s, func(o *wire.Object, err error) error { return l.handleItem(ctx, o, err) })
+	l.isList = strings.HasSuffix(s.listType.Kind, "List")
 	if err == nil && l.checkPending {
 		err = l.checkFirstPage(ctx, s)
 	}

@@ -119,7 +119,7 @@ func (r *Reflector) list(ctx context.Context, m loopState) requestResult {
 	opts := r.firstPageOptions(m)
 	for pages := 1; ; pages++ {
 		meta, err := l.readPage(ctx, r.newListOrWatchRequest(m), opts)
-		if err == nil && meta.ResourceVersion == "" {
+		if err == nil && meta.ResourceVersion == "" && (m.rv != "" || !l.isList) { // a resource that cannot be watched never has one
 			err = errNoResourceVersion
 		}
 		if err != nil {

@@ -122,6 +122,47 @@ func TestPaginatedListReachesSinkAsOneList(t *testing.T) {
 	})
 }
 
+// Guarantee 16: componentstatuses and metrics have no resourceVersion. A response that is not a list still deletes nothing.
+func TestResourceThatCannotBeWatchedIsPolled(t *testing.T) {
+	runScenario(t, Config{}, []response{
+		{fail(405, status(405, "MethodNotAllowed", "watch is not supported", ""))},
+		{send(`{}`)},
+		{list("", "", pod("a", ""))},
+		{list("", "", pod("b", ""))},
+	}, func(s *scenario) {
+		s.after(3*time.Second, `
+			0s WATCHLIST
+			0s LIST
+			0s begin
+			0s abort
+			0s failed 1, wait 800ms
+			800ms LIST
+			800ms begin
+			800ms item a@
+			800ms commit
+			800ms failed 2, wait 1.6s
+			2.4s LIST
+			2.4s begin
+			2.4s item b@
+			2.4s commit
+			2.4s relisted: rejected
+			2.4s failed 3, wait 3.2s
+		`)
+		s.wantLastError(errNotWatchable.Error())
+	})
+}
+
+func TestRelistWithoutAResourceVersionDeletesNothing(t *testing.T) {
+	runScenario(t, Config{PagedListOnly: true}, []response{
+		{list("10", "", pod("a", "3"))}, {fail(405, status(405, "MethodNotAllowed", "watch is not supported", ""))}, {list("", "")},
+	}, func(s *scenario) {
+		s.pass(0)
+		s.commit = func() { s.t.Error("the second list was committed") }
+		s.pass(time.Second)
+		s.wantLastError("list pods: " + errNoResourceVersion.Error())
+	})
+}
+
 // Config.Room blocks while the sink is full. That wait must not count towards SilenceTimeout or the streaming list's deadline.
 func TestSlowConsumerDoesNotCauseAListTimeout(t *testing.T) {
 	cfg := Config{SilenceTimeout: 5 * time.Second, Room: func(context.Context) { time.Sleep(20 * time.Second) }}

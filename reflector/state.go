@@ -61,7 +61,7 @@ const (
 	CauseStuck RelistCause = "stuck"
 	// CauseMissing means that the resource did not exist for a while (404).
 	CauseMissing RelistCause = "missing"
-	// CauseRejected means that the server rejected the watch request as invalid.
+	// CauseRejected means that the server rejected the watch request as invalid, or that no watch is possible.
 	CauseRejected RelistCause = "rejected"
 )
 

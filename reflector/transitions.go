@@ -77,6 +77,11 @@ func (m loopState) afterShardSupportCheck(result requestResult) loopState {
 
 func (m loopState) afterList(result requestResult) loopState {
 	switch {
+	case result.reason == endComplete && result.rv == "":
+		// No watch can start, so poll. The backoff sets the interval.
+		m = m.afterListCommit(result).withState(Listing)
+		m.relistCause, result.err = CauseRejected, errNotWatchable
+		return m.backOff(Listing, result)
 	case result.reason == endComplete:
 		return m.afterListCommit(result)
 	case result.reason == endExpired && result.pagesRead > 0 && !m.disablePaging:
