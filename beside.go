@@ -81,7 +81,7 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 
 	a.AddPool(queue, c.Reconcile, reconcile.PoolConfig{
 		Sources: manager.Sources(taskRuns, pipelineRuns, deployments, statefulSets, a.pipelineRuns),
-		Workers: 4, DrainTimeout: a.Config.Drain, Trace: a.Metrics.Pool("adoption", 4),
+		Workers: 4, DrainTimeout: a.Config.Drain, Trace: a.Metrics.Pool("adoption", 4), ThrottleHotLoops: true,
 	}, func() { c.EnqueueAll(workqueue.Cause{Source: "tekton", Event: "take-over"}) })
 	// Tekton's events controller sends CloudEvents for Millrace's runs too. To avoid duplicates, Millrace sends none while that controller runs.
 	a.OthersSendCloudEvents = func() bool { return !tekton.Stopped("tekton-events-controller") }

@@ -131,7 +131,7 @@ func (a *app) newController(name, resource string) controller {
 func (a *app) addWorkers(c controller, fn reconcile.Func, active runs.Active, caches ...*manager.Informer) {
 	pool := reconcile.NewPool(c.hooks.Name(), c.queue, c.hooks.Func(fn), c.hooks.Pool(reconcile.PoolConfig{
 		Sources: manager.Sources(caches...), // the workers start only after these informers have synced
-		Workers: a.Config.Workers, DrainTimeout: a.Config.Drain, Gate: c.gate,
+		Workers: a.Config.Workers, DrainTimeout: a.Config.Drain, Gate: c.gate, ThrottleHotLoops: true,
 	}))
 	c.hooks.Register(c.queue, pool, active)
 }

@@ -13,8 +13,8 @@
 //  2. Changes from the initial list and from resyncs get low priority.
 //  3. Enqueue treats a deletion, a new deletionTimestamp or a new generation as urgent,
 //     which ends the key's backoff. A creation resets the failures recorded for its key.
-//  4. EnqueueOwner and EnqueueMapped treat nothing as urgent by default. An owner's
-//     reconcile causes most changes to its children, so ending its backoff would hot-loop.
+//  4. By default, EnqueueOwner treats only a deletion as urgent, and EnqueueMapped nothing.
+//     An owner's reconcile causes most other changes, so ending its backoff would hot-loop.
 //  5. EnqueueOwner enqueues every current and previous owner that matches the group and
 //     kind, in any API version, whether or not it is the controller. It uses the child's
 //     namespace. EnqueueClusterOwner does the same for cluster-scoped owners.

@@ -142,7 +142,7 @@ func TestOnlyOwnersOfConfiguredGroupAndKindAreEnqueued(t *testing.T) {
 	h(created(object(t, "1", 1)))
 	b.expect(t)
 	h(deleted(object(t, "2", 1, ours+"x")))
-	b.expect(t, "add default/x: pods delete a 2→")
+	b.expect(t, "urgent default/x: pods delete a 2→")
 
 	h = EnqueueOwner("pods", schema.GroupKind{Kind: "TaskRun"}, b)
 	h(created(object(t, "1", 1, ours+"x", core+"c")))
@@ -170,8 +170,8 @@ func TestClusterScopedOwnerIsEnqueuedWithoutNamespace(t *testing.T) {
 		"add /x: pods update a 1→2")
 }
 
-// Guarantee 4: by default, a change to a child object does not end its owner's backoff.
-func TestChildChangeEnqueuesOwnerUrgentlyOnlyIfPredicateMatches(t *testing.T) {
+// Guarantee 4: by default, only a child's deletion ends its owner's backoff.
+func TestChildChangeIsUrgentOnlyIfItIsADeletionOrPassesAPredicate(t *testing.T) {
 	b := &recordingQueue{}
 	ended := func(c indexer.Change) bool { return c.New != nil && c.New.ResourceVersion() == "9" }
 	h := EnqueueOwner("pods", taskRun, b, ended)
@@ -185,7 +185,7 @@ func TestChildChangeEnqueuesOwnerUrgentlyOnlyIfPredicateMatches(t *testing.T) {
 	h(initial(created(done)))
 	b.expect(t, "low default/x: pods initial a →9")
 	h(deleted(done))
-	b.expect(t, "add default/x: pods delete a 9→")
+	b.expect(t, "urgent default/x: pods delete a 9→")
 }
 
 // Guarantee 6: handlers accept changes whose old or new object is nil.

@@ -12,7 +12,7 @@ import (
 )
 
 // EnqueueOwner returns a handler that enqueues the object's current and previous owners of the
-// given kind, in the object's namespace. A change is urgent only if it passes an urgent predicate.
+// given kind, in the object's namespace. A change is urgent if it is a deletion or passes an urgent predicate.
 //
 // An owner reference does not state the owner's scope, so use EnqueueClusterOwner for a
 // cluster-scoped kind. The owner's Indexer logs an error if it is asked for a key of the wrong scope.
@@ -28,7 +28,7 @@ func EnqueueClusterOwner(source string, kind schema.GroupKind, q Queue, urgent .
 
 func enqueueOwners(source string, kind schema.GroupKind, q Queue, urgent []predicate.Func,
 	ownerKey func(child types.NamespacedName, name string) types.NamespacedName) func(indexer.Change) {
-	e := changeEnqueuer{source, q, predicate.Or(urgent...)}
+	e := changeEnqueuer{source, q, predicate.Or(append(urgent, isDeletion)...)}
 	return func(c indexer.Change) {
 		after, before := ownersOf(c.New), ownersOf(c.Old)
 		for i, o := range after {
@@ -43,6 +43,8 @@ func enqueueOwners(source string, kind schema.GroupKind, q Queue, urgent []predi
 		}
 	}
 }
+
+func isDeletion(c indexer.Change) bool { return c.Type == indexer.Deleted }
 
 func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {
 	key.Name = name

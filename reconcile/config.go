@@ -32,6 +32,10 @@ type PoolConfig struct {
 	// ReleaseGap spaces out the early retries after the API server recovers from an outage.
 	// Default: 4ms, or 500 keys in two seconds.
 	ReleaseGap time.Duration
+	// ThrottleHotLoops delays a key that keeps triggering itself more than once per second, through
+	// its own writes or RequeueAfter, and a key that keeps panicking. Set it if no correct reconcile
+	// does that ten times in a row. Default: false, because polling and step-by-step progress do.
+	ThrottleHotLoops bool
 	// Trace holds optional hooks for metrics and debugging.
 	Trace Trace
 }

@@ -21,7 +21,8 @@
 //	anything, err                                after the backoff  counted    once    error
 //	anything, Terminal(err)                      on the next event  forgotten  once    terminal_error
 //
-// Any event ends a RequeueAfter delay, but only an urgent event ends a backoff.
+// Any event ends a RequeueAfter delay, but only an urgent event ends a backoff. In package
+// informer, every event that the failed reconcile did not cause counts as urgent.
 //
 // # Guarantees
 //
@@ -42,9 +43,10 @@
 //     GateTimeout, the worker moves on to other keys. The key becomes InDoubt and runs anyway
 //     after three such timeouts, a server rollback, or a write that a cache cannot confirm.
 //     An object that the reflector has quarantined does not block the Gate.
-//  9. A key that triggers itself ten times in a row, faster than once per second, is
-//     throttled by 100ms to 30s. An external event resets the count, and an urgent event skips
-//     the delay. Three panics in a row give a backoff of at least a minute. Alarms lists both.
+//  9. With ThrottleHotLoops, a key that triggers itself ten times in a row, faster than once per
+//     second, is throttled by 100ms to 30s. An external event resets the count, and an urgent
+//     event skips the delay. Three panics in a row give a backoff of at least a minute. Alarms
+//     lists both. Without ThrottleHotLoops, the pool adds no delay to those in the table.
 //  10. When Run's context ends, workers take no more keys. Reconciles in flight are cancelled
 //     after DrainTimeout, and Run returns when the last of them has returned.
 //  11. A failed reconcile logs one line with its key and causes. A successful one logs only at

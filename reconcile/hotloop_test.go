@@ -34,7 +34,7 @@ func TestReconcileThatRequeuesItselfEveryMillisecondIsThrottled(t *testing.T) {
 			}
 			runs = append(runs, time.Now())
 			return reconcile.Result{RequeueAfter: time.Millisecond}, nil
-		}, reconcile.PoolConfig{})
+		}, reconcile.PoolConfig{ThrottleHotLoops: true})
 		r.q.Add(keyA, because("create"))
 		r.enqueueRepeatedly(keyB, time.Second, 5*time.Minute)
 		if others != 300 {
@@ -87,7 +87,7 @@ func testWriteLoopIsThrottled(t *testing.T, result error) {
 				r.q.Add(k, workqueue.Cause{Source: "taskruns", Event: "update", OldRV: was, NewRV: is, Count: 1})
 			})
 			return reconcile.Result{}, result
-		}, reconcile.PoolConfig{Gate: gate})
+		}, reconcile.PoolConfig{Gate: gate, ThrottleHotLoops: true})
 		r.q.Add(keyA, because("create"))
 		time.Sleep(10 * time.Minute)
 		synctest.Wait()
@@ -120,7 +120,7 @@ func TestExternalEventsAndSlowRequeuesAreNotThrottled(t *testing.T) {
 				return reconcile.Result{RequeueAfter: time.Second}, nil
 			}
 			return reconcile.Result{}, nil
-		}, reconcile.PoolConfig{Gate: gate})
+		}, reconcile.PoolConfig{Gate: gate, ThrottleHotLoops: true})
 		r.q.Add(keyB, because("create"))
 		r.enqueueRepeatedly(keyA, 10*time.Millisecond, time.Minute)
 		if runs[keyA] != 6000 || runs[keyB] < 59 {
@@ -149,7 +149,7 @@ func TestRepeatedPanicsGetLongBackoff(t *testing.T) {
 				panic("index out of range")
 			}
 			return reconcile.Result{}, nil
-		}, reconcile.PoolConfig{})
+		}, reconcile.PoolConfig{ThrottleHotLoops: true})
 		r.q.Add(keyA, because("create"))
 		for range 300 { // ordinary events must not shorten the backoff
 			r.q.Add(keyA, because("update"))

@@ -109,7 +109,7 @@ func TestSetControllerReferenceReplacesStaleReferenceAndKeepsOthers(t *testing.T
 		if err := reconcile.SetControllerReference(foo, fooKind, pod); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff([]metav1.OwnerReference{stranger, want}, pod.OwnerReferences); diff != "" {
+		if diff := cmp.Diff([]metav1.OwnerReference{want, stranger}, pod.OwnerReferences); diff != "" {
 			t.Error(diff)
 		}
 	}
@@ -131,6 +131,12 @@ func TestSetControllerReferenceRejectsInvalidOwner(t *testing.T) {
 		},
 		"a namespaced owner of a cluster-scoped child": {
 			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"}, metav1.ObjectMeta{Name: "p"}, "cannot own",
+		},
+		"a child of an earlier owner with the same name": {
+			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "2"},
+			metav1.ObjectMeta{Namespace: "ci", Name: "p", OwnerReferences: []metav1.OwnerReference{
+				reconcile.ControllerReference(&metav1.ObjectMeta{Name: "foo", UID: "1"}, fooKind),
+			}}, `"p" belongs to an earlier Foo named "foo" (UID 1, not 2); wait until`,
 		},
 		"a child of another controller": {
 			metav1.ObjectMeta{Namespace: "ci", Name: "foo", UID: "1"},

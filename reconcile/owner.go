@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -24,17 +25,22 @@ func SetControllerReference(owner metav1.Object, kind schema.GroupVersionKind, c
 		return fmt.Errorf("%s %q of namespace %q cannot own %q of namespace %q",
 			kind.Kind, owner.GetName(), namespace, child.GetName(), child.GetNamespace())
 	}
-	otherRefs := make([]metav1.OwnerReference, 0, len(child.GetOwnerReferences())+1)
-	for _, ref := range child.GetOwnerReferences() {
+	refs, wanted := slices.Clone(child.GetOwnerReferences()), ControllerReference(owner, kind)
+	for _, ref := range refs {
 		switch {
-		case ref.UID == owner.GetUID():
-			continue
-		case ref.Controller != nil && *ref.Controller:
-			return fmt.Errorf("%q is controlled by %s %q, not by %s %q",
-				child.GetName(), ref.Kind, ref.Name, kind.Kind, owner.GetName())
+		case ref.UID == wanted.UID, ref.Controller == nil || !*ref.Controller:
+		case ref.Kind == wanted.Kind && ref.Name == wanted.Name:
+			return fmt.Errorf("%q belongs to an earlier %s named %q (UID %s, not %s); wait until it is garbage collected, or delete it",
+				child.GetName(), ref.Kind, ref.Name, ref.UID, wanted.UID)
+		default:
+			return fmt.Errorf("%q is controlled by %s %q, not by %s %q", child.GetName(), ref.Kind, ref.Name, wanted.Kind, wanted.Name)
 		}
-		otherRefs = append(otherRefs, ref)
 	}
-	child.SetOwnerReferences(append(otherRefs, ControllerReference(owner, kind)))
+	if i := slices.IndexFunc(refs, func(ref metav1.OwnerReference) bool { return ref.UID == wanted.UID }); i >= 0 {
+		refs[i] = wanted
+	} else {
+		refs = append(refs, wanted)
+	}
+	child.SetOwnerReferences(refs)
 	return nil
 }

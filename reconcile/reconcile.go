@@ -86,7 +86,7 @@ func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.Namespaced
 		Took: time.Since(start), Causes: causes,
 	}
 
-	if !p.throttleHotLoop(log, done, selfTriggered) {
+	if !p.cfg.ThrottleHotLoops || !p.throttleHotLoop(log, done, selfTriggered) {
 		p.requeue(done)
 	}
 	p.logResult(log, done)

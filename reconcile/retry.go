@@ -38,7 +38,7 @@ func ServerTrouble(err error) (retryAfter time.Duration, serverError bool) {
 
 // retryAfterError enqueues a failed key with the backoff that suits its error.
 func (p *Pool) retryAfterError(key types.NamespacedName, err error) {
-	if panicErr := (*PanicError)(nil); errors.As(err, &panicErr) {
+	if panicErr := (*PanicError)(nil); p.cfg.ThrottleHotLoops && errors.As(err, &panicErr) {
 		atLeast := p.hotLoopDetector.recordPanic(key, err, time.Now())
 		p.queue.AddRateLimitedWithin(key, atLeast, math.MaxInt64, p.newCause("retry"))
 		return

@@ -150,7 +150,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	h.certificateWorkers = reconcile.NewPool("certificate", queue, h.reconcileCertificate, reconcile.PoolConfig{
 		Workers: 1, // certificate.Keeper is not safe for concurrent reconciles
 		Trace:   registry.Pool("certificate", 1),
-		Sources: Sources(h.requiredInformers()...),
+		Sources: Sources(h.requiredInformers()...), ThrottleHotLoops: true,
 	})
 	if h.listener, err = p.host.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
 		return webhookServer{}, fmt.Errorf("--webhook-bind-address=%s: %w", cfg.WebhookBind, err)
