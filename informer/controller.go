@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/handler"
@@ -22,7 +21,7 @@ type Controller struct {
 	queue   *workqueue.Queue[types.NamespacedName]
 	// keyHasNamespace is nil until the first object of primary shows whether its kind is namespaced.
 	keyHasNamespace atomic.Pointer[bool]
-	failures        failures
+	retries         retries
 
 	reconcile reconcile.Func
 	config    reconcile.PoolConfig
@@ -41,56 +40,54 @@ func NewController[T any](
 		cfg.Gate = reconcile.NewGate()
 	}
 	name := primary.cache.Name()
-	c := &Controller{primary: primary.stages, config: cfg, queue: workqueue.New(workqueue.Config[types.NamespacedName]{Name: name})}
+	c := &Controller{primary: primary.stages, config: cfg}
+	c.queue = workqueue.New(workqueue.Config[types.NamespacedName]{Name: name, EndsBackoff: c.retries.endsBackoff})
 	c.reconcile = func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-		c.failures.forget(key)
-		object, found, err := primary.Get(key)
-		if !found {
-			cfg.Gate.Drop(key)
-		}
-		if err != nil || !found {
-			return reconcile.Result{}, err
-		}
-		return c.invoke(ctx, primary.metadata(&object), func(ctx context.Context) (reconcile.Result, error) { return fn(ctx, &object) })
+		return c.invoke(ctx, key, func(ctx context.Context) (reconcile.Result, error) {
+			object, found, err := primary.Get(key)
+			if !found {
+				cfg.Gate.Drop(key)
+			}
+			if err != nil || !found {
+				return reconcile.Result{}, err
+			}
+			return fn(ctx, &object)
+		})
 	}
 	primary.Handle(c.learnScope)
-	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(name, c.queue, c.failures.isCorrection)))
+	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(name, c.queue)))
 	primary.group.controllers = append(primary.group.controllers, c)
 	return c
 }
 
-// invoke calls fn, which reconciles object.
-func (c *Controller) invoke(ctx context.Context, object metav1.Object, fn func(context.Context) (reconcile.Result, error)) (reconcile.Result, error) {
-	current := &runningReconcile{controller: c, key: Key(object)}
-	current.version.Store(new(object.GetResourceVersion()))
-	failed := true // stays true if fn panics
+// invoke calls fn, which reconciles key.
+func (c *Controller) invoke(ctx context.Context, key types.NamespacedName, fn func(context.Context) (reconcile.Result, error)) (reconcile.Result, error) {
+	current := &runningReconcile{controller: c, key: key}
+	c.retries.start(key)
+	wait := forOthersChange // stays if fn panics
 	defer func() {
-		if failed && object.GetGeneration() == 0 {
-			c.awaitCorrection(current.key, *current.version.Load())
+		if c.retries.finish(key, wait) {
+			c.queue.Add(key, workqueue.Cause{Source: c.primary.cache.Name(), Event: "retry"})
 		}
 	}()
 	result, err := fn(context.WithValue(ctx, runningReconcileKey{}, current))
 	if current.objectGone.Load() && apierrors.IsNotFound(err) {
 		result, err = reconcile.Result{Requeue: true}, nil // the deletion has not reached the cache yet
 	}
-	failed = err != nil
-	return result, err
-}
-
-// awaitCorrection lets a change after version end the key's backoff, even one that arrived during the failed reconcile.
-func (c *Controller) awaitCorrection(key types.NamespacedName, version string) {
-	c.failures.record(key, version)
-	if _, cached, _ := c.primary.cache.Known(key); c.failures.isNewer(key, cached) {
-		c.queue.AddUrgent(key, workqueue.Cause{Source: c.primary.cache.Name(), Event: "retry"})
+	switch requeues := result.RequeueAfter < 0 || result.RequeueAfter == 0 && result.Requeue; {
+	case reconcile.IsTerminal(err), err == nil && !requeues:
+		wait = noBackoff
+	case err == nil && !c.config.ThrottleHotLoops:
+		wait = forAnyChange
 	}
+	return result, err
 }
 
 // runningReconcile is the value that a reconcile's context carries to the write methods.
 type runningReconcile struct {
 	controller *Controller
 	key        types.NamespacedName
-	version    atomic.Pointer[string] // the reconciled object's resourceVersion, as read or last patched
-	objectGone atomic.Bool            // a patch of the reconciled object returned NotFound
+	objectGone atomic.Bool // a patch of the reconciled object returned NotFound
 }
 
 type runningReconcileKey struct{}

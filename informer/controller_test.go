@@ -4,13 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/handler"
+	"millrace/indexer"
 	"millrace/informer"
 	"millrace/predicate"
 	"millrace/reconcile"
@@ -196,6 +200,98 @@ func TestReconcileIsCancelledAfterThreeMinutesAndReportedIfItIgnoresThat(t *test
 	})
 }
 
+func TestPollingIsNotThrottledByDefault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.Apply("configmaps/default/web", `{}`)
+		var polls atomic.Int32
+		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), func(context.Context, *corev1.ConfigMap) (reconcile.Result, error) {
+			polls.Add(1)
+			return reconcile.Result{RequeueAfter: 500 * time.Millisecond}, nil
+		}, reconcile.PoolConfig{})
+		c.start()
+		pass(59 * time.Second)
+		require.Equal(t, polls.Load(), 121)
+	})
+}
+
+func TestProgressIsNotThrottledByDefault(t *testing.T) {
+	for _, result := range []reconcile.Result{{}, {Requeue: true}, {RequeueAfter: time.Millisecond}} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			c.Apply("configmaps/default/web", `{}`)
+			configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{})
+			informer.NewController(configMaps, func(ctx context.Context, o *corev1.ConfigMap) (reconcile.Result, error) {
+				if len(o.Data["steps"]) == 100 {
+					return reconcile.Result{}, nil
+				}
+				return result, configMaps.Patch(ctx, o, func() { o.Data = map[string]string{"steps": o.Data["steps"] + "x"} })
+			}, reconcile.PoolConfig{})
+			c.start()
+			if steps := len(cached(t, configMaps).Data["steps"]); steps != 100 {
+				t.Errorf("with the result %+v, the first second had %d of 100 steps", result, steps)
+			}
+		})
+	}
+}
+
+// Guarantee 8: whichever watched object a user repairs, the retry is immediate.
+func TestAnyChangeByOthersEndsTheBackoff(t *testing.T) {
+	for name, repair := range map[string]func(*cluster){
+		"child deleted":  func(c *cluster) { c.Delete("secrets/default/child") },
+		"child edited":   func(c *cluster) { c.Apply("secrets/default/child", `stringData: {a: b}`) },
+		"owner labelled": func(c *cluster) { c.Apply("widgets/default/web", `metadata: {labels: {a: b}}`) },
+		"input created":  func(c *cluster) { c.Apply("configmaps/default/input", `{}`) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t)
+				c.Apply("widgets/default/web", `metadata: {generation: 1}`)
+				c.Apply("secrets/default/child", `metadata: {ownerReferences: [{apiVersion: example.com/v1, kind: Widget, name: web, uid: u}]}`)
+				var tries recorder
+				widgets := informer.New[Widget](c.group, informer.Config{Resource: widgetResource})
+				controller := informer.NewController(widgets, func(context.Context, *Widget) (reconcile.Result, error) {
+					tries.add("try")
+					return reconcile.Result{}, errors.New("broken")
+				}, reconcile.PoolConfig{}).Owns(informer.New[corev1.Secret](c.group, informer.Config{}), predicate.Dependent)
+				informer.New[corev1.ConfigMap](c.group, informer.Config{}).Handle(handler.EnqueueMapped("configmaps", controller.Queue(),
+					func(indexer.Change) []types.NamespacedName { return []types.NamespacedName{web} }))
+				c.start()
+				pass(time.Minute)
+				tries.take()
+				repair(c)
+				pass(time.Millisecond)
+				require.Equal(t, tries.take(), "try")
+			})
+		})
+	}
+}
+
+// Guarantee 8: the event of a child's write arrives during the backoff, or after it.
+func TestOwnWriteToAChildDoesNotEndTheBackoff(t *testing.T) {
+	for _, lag := range []time.Duration{0, time.Millisecond, 100 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			c.secretLag = lag
+			c.Apply("configmaps/default/web", `{}`)
+			configMaps, secrets := informer.New[corev1.ConfigMap](c.group, informer.Config{}), informer.New[corev1.Secret](c.group, informer.Config{})
+			var tries atomic.Int32
+			informer.NewController(configMaps, func(ctx context.Context, owner *corev1.ConfigMap) (reconcile.Result, error) {
+				if tries.Add(1) == 100 { // ends a hot loop
+					return reconcile.Result{}, nil
+				}
+				return reconcile.Result{}, errors.Join(errors.New("failed"), secrets.CreateOrPatch(ctx, web, func(s *corev1.Secret) error {
+					s.Labels = map[string]string{"try": fmt.Sprint(tries.Load())}
+					return reconcile.SetControllerReference(owner, configMaps.Kind(), s)
+				}))
+			}, reconcile.PoolConfig{}).Owns(secrets)
+			c.start()
+			pass(time.Minute)
+			require.Equal(t, tries.Load(), 14) // the 13 delays from 5 ms add up to 41 s
+		})
+	}
+}
+
 func TestKeyThatTriggersItselfIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
@@ -206,7 +302,7 @@ func TestKeyThatTriggersItselfIsThrottled(t *testing.T) {
 				return reconcile.Result{}, nil
 			}
 			return reconcile.Result{}, configMaps.Patch(ctx, o, func() { o.Data = map[string]string{"count": o.Data["count"] + "x"} })
-		}, reconcile.PoolConfig{})
+		}, reconcile.PoolConfig{ThrottleHotLoops: true})
 		c.start()
 		// The initial reconcile, ten that are self-triggered, and one after each of the delays 100, 200 and 400 ms.
 		require.Equal(t, len(cached(t, configMaps).Data["count"]), 14)

@@ -7,7 +7,8 @@
 //	 └─ Controller                                                 workqueue ─▶ reconcile
 //
 // Start reading at informer.go. controller.go has the workers, write.go the requests, and group.go runs everything.
-// The package uses only the stages' exported API, so a program that outgrows it can wire them by hand.
+// mergepatch.go builds a patch. The package uses only the stages' exported API, so a program that outgrows it
+// can wire them by hand.
 //
 // # Guarantees
 //
@@ -16,11 +17,11 @@
 //  3. No reconcile starts before every cache in the group has synced. An earlier read returns an error.
 //  4. A key is not reconciled again until the caches contain its previous reconcile's creates and patches, or the
 //     [reconcile.Gate] has timed out three times. A write that a cache's selectors exclude delays nothing.
-//  5. A patch contains only the changed fields, and fails if the object has changed since it was read. If nothing
-//     changed, no request is sent.
+//  5. A patch changes only the fields that its function changed, even if T lacks fields, and fails if the object has
+//     changed since it was read. If nothing changed, no request is sent.
 //  6. A change to an owned object enqueues its owner, whether the owner is namespaced or cluster-scoped.
 //  7. On shutdown, running reconciles finish before the caches stop.
-//  8. If a kind has no generation, any change to a failing object ends its backoff, except the reconcile's own patches.
+//  8. Any event for a key ends its backoff. After an error, the events of the key's own creates and patches do not.
 //
 // # Concurrency
 //

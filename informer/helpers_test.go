@@ -35,6 +35,7 @@ type Widget struct {
 
 var (
 	widgetResource = schema.GroupVersionResource{Group: "example.com", Version: "v1", Resource: "widgets"}
+	gadgetResource = schema.GroupVersionResource{Group: "example.com", Version: "v1", Resource: "gadgets"}
 	web            = types.NamespacedName{Namespace: "default", Name: "web"}
 )
 
@@ -62,7 +63,10 @@ func newCluster(t *testing.T) *cluster {
 	c := &cluster{}
 	c.Server = testserver.Start(t, apiserver.Config{
 		Interference: c,
-		Custom:       []*apiserver.Resource{apiserver.Custom(widgetResource, "Widget", func() any { return new(Widget) })},
+		Custom: []*apiserver.Resource{
+			apiserver.Custom(widgetResource, "Widget", func() any { return new(Widget) }),
+			apiserver.Custom(gadgetResource, "gadget", func() any { return new(gadget) }),
+		},
 		OnExchange: func(e apiserver.Exchange) {
 			if e.Actor == "test" && (e.Verb == "create" || e.Verb == "patch" || e.Verb == "delete") {
 				c.writes.add(strings.TrimSpace(e.Verb + " " + strings.TrimSuffix(e.Resource+"/"+e.Subresource, "/") + " " + string(e.Body)))

@@ -50,6 +50,8 @@ type stages struct {
 	selector labels.Selector // config.LabelSelector, parsed
 	err      error           // an error in the configuration; if set, client and reflector are unusable
 
+	hasDefaultTransform bool // cached objects lack only metadata that no patch removes
+
 	client    rest.Interface
 	reflector *reflector.Reflector
 	deltas    *fifo.FIFO
@@ -64,7 +66,7 @@ func New[T any, P interface {
 	metav1.Object
 }](g *Group, cfg Config) *Informer[T] {
 	g.mustNotHaveStarted("New")
-	s := &stages{group: g}
+	s := &stages{group: g, hasDefaultTransform: cfg.Transform == nil}
 	cfg, err := cfg.withDefaults(P(new(T)))
 	if err == nil {
 		s.client, err = g.clientFor(cfg.Resource.GroupVersion())
@@ -166,14 +168,21 @@ func AddIndex[T any, V comparable](i *Informer[T], name string, values func(o *w
 	}
 }
 
+// ErrNotSynced is wrapped by the error of a read from a cache that has not synced. Handlers run during the initial lists,
+// so their reads can get it. They may ignore it, because every object is reconciled once all caches have synced.
+var ErrNotSynced = errors.New("has not synced")
+
 func (s *stages) checkSynced() error {
 	select {
 	case <-s.cache.Synced():
 		return nil
 	default:
 	}
-	cause := cmp.Or(s.err, s.reflector.LastError(), errors.New("call Group.Run, and wait until Group.Ready returns nil"))
-	return fmt.Errorf("the cache of %s has not synced: %w", s.kind.Kind, cause)
+	hint := "call Group.Run, and wait until Group.Ready returns nil"
+	if s.group.started.Load() {
+		hint = "its initial list is in progress; a handler may ignore this error, and other code must wait until Group.Ready returns nil"
+	}
+	return fmt.Errorf("the cache of %s %w: %w", s.kind.Kind, ErrNotSynced, cmp.Or(s.err, s.reflector.LastError(), errors.New(hint)))
 }
 
 // Key returns an object's namespace and name.

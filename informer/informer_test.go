@@ -125,6 +125,23 @@ func TestClientLimitsAreIgnored(t *testing.T) {
 	})
 }
 
+// Guarantee 3: handlers run during the initial list.
+func TestLookupInAHandlerSaysThatItsErrorCanBeIgnored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.Apply("secrets/default/web", `{}`)
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		byOwner := informer.AddIndex(secrets, "owner", indexer.OwnerUID)
+		var errs recorder
+		secrets.Handle(func(indexer.Change) {
+			_, err := byOwner("uid")
+			errs.add(fmt.Sprint(errors.Is(err, informer.ErrNotSynced), " ", err))
+		})
+		c.start()
+		require.Contains(t, errs.take(), "true the cache of Secret has not synced: its initial list is in progress; a handler may ignore this error")
+	})
+}
+
 // Guarantee 3: workers, reads and the readiness check wait for every cache.
 func TestNothingReadsACacheThatHasNotSynced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

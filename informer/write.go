@@ -73,7 +73,10 @@ func (i *Informer[T]) CreateOrPatch(ctx context.Context, key types.NamespacedNam
 
 // Patch calls change, which modifies object, and sends the difference as a merge patch. If there is none, it sends
 // nothing. It returns a conflict error if the object has changed on the server since it was read. On success, it
-// updates the object's resourceVersion, so that the object can be patched again.
+// updates the object's resourceVersion and generation, so that the object can be patched again.
+//
+// The fields that T lacks stay as they are, also in the items of a list. Setting a pointer or a map to nil removes that
+// field with all its content.
 //
 // Setting an omitempty field to its zero value removes the field, so its default applies again. Make such a field a pointer.
 //
@@ -103,21 +106,15 @@ func (i *Informer[T]) patch(ctx context.Context, object *T, subresource []string
 	if err := i.applyChange(metadata, change); err != nil {
 		return err
 	}
-	after, err := fieldsOf(object)
-	if err != nil {
+	patch, err := patchFor(object, before, func() (map[string]any, error) { return i.storedFields(ctx, key, version) })
+	if err != nil || len(patch) == 0 {
 		return i.wrap("patch", key, err)
-	}
-	patch := objectPatch(before, after)
-	if len(patch) == 0 {
-		return nil
 	}
 	child(patch, "metadata")["resourceVersion"] = version
 	request := i.request(http.MethodPatch, key.Namespace).SetHeader("Content-Type", string(types.MergePatchType))
 	err = i.send(ctx, request.Name(key.Name).SubResource(subresource...), metadata, patch)
 	current := reconcileOf(ctx)
 	switch isReconciled := current != nil && current.controller.primary == i.stages && current.key == key; {
-	case err == nil && isReconciled:
-		current.version.Store(new(metadata.GetResourceVersion()))
 	case apierrors.HasStatusCause(err, metav1.CauseTypeFieldValueRequired):
 		err = fmt.Errorf("%w; a patch omits a field that keeps its zero value, so make such a field a pointer", err)
 	case !apierrors.IsNotFound(err):
@@ -168,13 +165,20 @@ func (s *stages) send(ctx context.Context, request *rest.Request, object metav1.
 	if err != nil {
 		return err
 	}
-	version, err := call.Write(ctx, request, body)
+	written, err := call.WriteObject(ctx, request, body)
 	if err != nil {
 		return err
 	}
-	object.SetResourceVersion(version)
-	if current := reconcileOf(ctx); current != nil && s.expectsEventFor(object) {
-		current.controller.config.Gate.Wrote(current.key, s.cache, version)
+	object.SetUID(written.UID)
+	object.SetResourceVersion(written.ResourceVersion)
+	object.SetGeneration(written.Generation)
+	current := reconcileOf(ctx)
+	if current == nil {
+		return nil
+	}
+	current.controller.retries.wrote(current.key, written.ResourceVersion)
+	if s.expectsEventFor(object) {
+		current.controller.config.Gate.Wrote(current.key, s.cache, written.ResourceVersion)
 	}
 	return nil
 }

@@ -64,6 +64,7 @@ func TestPatchConflictsOnlyForAStaleObject(t *testing.T) {
 			t.Errorf("patching a stale object returned %v, want a conflict", err)
 		}
 		stored, found, err := widgets.Fetch(t.Context(), web)
+		require.Equal(t, w.Generation, stored.Generation)
 		require.Equal(t, fmt.Sprintln(stored.Spec.Size, stored.Status.Phase, found, err), "2 Done true <nil>\n")
 	})
 }

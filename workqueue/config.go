@@ -25,6 +25,9 @@ type Config[K comparable] struct {
 	// MaxRemembered limits how many idle keys keep a failure count. Beyond the limit, the
 	// key that has been idle longest is forgotten. Default: 10000.
 	MaxRemembered int
+	// EndsBackoff, if set, is called by every Add, without the queue's lock. If it returns true, that Add
+	// ends the key's backoff as AddUrgent does, but does not raise the key's priority.
+	EndsBackoff func(K, Cause) bool
 	// Trace holds optional hooks for metrics and debugging.
 	Trace Trace[K]
 }

@@ -47,8 +47,8 @@
 //  3. All adds before a reconcile starts share that reconcile and appear in its causes.
 //  4. The earliest request wins: AddAfter followed by Add or AddAfter gives one reconcile.
 //     That reconcile starts with no pending delay, so it can choose a new one.
-//  5. Only AddUrgent and Release end a backoff early. An Add during the failing reconcile
-//     also waits for the backoff.
+//  5. Only AddUrgent, Release and Config.EndsBackoff end a backoff early. An Add during the
+//     failing reconcile also waits for the backoff.
 //  6. The default per-key backoff is in [0, 1000s], and Forget restarts it at 5ms. No delay
 //     or counter overflows.
 //  7. Reset clears a key's failures, delay and backoff. A later Add is not delayed, even if

@@ -52,8 +52,14 @@ func New[K comparable](cfg Config[K]) *Queue[K] {
 func (q *Queue[K]) Name() string { return q.cfg.Name }
 
 // Add enqueues key. A key that is being processed runs again after Done, and a key in
-// backoff runs when the backoff ends.
-func (q *Queue[K]) Add(key K, c Cause) { q.addWithFlags(key, 0, &c) }
+// backoff runs when the backoff ends, unless Config.EndsBackoff says otherwise.
+func (q *Queue[K]) Add(key K, c Cause) {
+	var flags scheduleFlags
+	if q.cfg.EndsBackoff != nil && q.cfg.EndsBackoff(key, c) {
+		flags = flagUrgent
+	}
+	q.addWithFlags(key, flags, &c)
+}
 
 // AddLow enqueues key at low priority, for an initial list or a resync. The key stays at
 // low priority only if every add for its next reconcile was an AddLow.

@@ -100,19 +100,30 @@ const acceptMetadata = runtime.ContentTypeJSON + ";as=PartialObjectMetadata;g=me
 
 // Write sends a JSON body and returns the object's new resourceVersion.
 func Write(ctx context.Context, request *rest.Request, body []byte) (resourceVersion string, err error) {
+	written, err := WriteObject(ctx, request, body)
+	return written.ResourceVersion, err
+}
+
+// Written holds the metadata that the API server assigns in a write.
+type Written struct {
+	UID             types.UID `json:"uid"`
+	ResourceVersion string    `json:"resourceVersion"`
+	Generation      int64     `json:"generation"`
+}
+
+// WriteObject is like Write, and also returns the object's UID and generation.
+func WriteObject(ctx context.Context, request *rest.Request, body []byte) (Written, error) {
 	raw, err := Body(request.MaxRetries(0).SetHeader("Accept", acceptMetadata).Body(body).Do(ctx))
 	if err != nil {
-		return "", asWebhookOutage(err)
+		return Written{}, asWebhookOutage(err)
 	}
 	var response struct {
-		Metadata struct {
-			ResourceVersion string `json:"resourceVersion"`
-		} `json:"metadata"`
+		Metadata Written `json:"metadata"`
 	}
 	if err := fastjson.Unmarshal(raw, &response); err != nil {
-		return "", fmt.Errorf("decode the response to a write: %w", err)
+		return Written{}, fmt.Errorf("decode the response to a write: %w", err)
 	}
-	return response.Metadata.ResourceVersion, nil
+	return response.Metadata, nil
 }
 
 // Find reads an object from the cache. On a miss it reads from the API server, because a new object

@@ -1,0 +1,165 @@
+package informer
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+)
+
+// applyToList returns the whole new list, because a merge patch cannot change one item. Each item that was in the list
+// before keeps its stored fields.
+func (r *editor) applyToList(e edit, after []any) ([]any, error) {
+	before, _ := e.before.([]any)
+	if len(after) == 0 || !slices.ContainsFunc(before, isComposite) {
+		return after, nil
+	}
+	r.needsStored = true
+	stored, err := storedItems(e, before)
+	if err != nil {
+		return nil, err
+	}
+	items := matchItems(before, after, reflect.DeepEqual)
+	for _, i := range items.uncertain() {
+		if hasMoreFields(stored[i], before[i]) {
+			return nil, fmt.Errorf("%s[%d] has fields that the Go type lacks, and the change may have edited or replaced that item; "+
+				"declare those fields, or edit items in one patch and add or remove items in another", e.path, i)
+		}
+	}
+	result, slice := slices.Clone(after), indirect(e.value)
+	for j, i := range items.origins {
+		if stored[i] == nil {
+			continue
+		}
+		item := edit{stored[i], before[i], after[j], fmt.Sprintf("%s[%d]", e.path, j), reflect.Value{}}
+		if slice.Kind() == reflect.Slice && j < slice.Len() {
+			item.value = slice.Index(j)
+		}
+		if result[j], err = r.apply(item); err != nil {
+			return nil, err
+		}
+	}
+	return result, nil
+}
+
+// storedItems returns the stored item, or nil, for each item of before. The caller may have sorted or extended its copy of the list.
+func storedItems(e edit, before []any) ([]any, error) {
+	stored, _ := e.stored.([]any)
+	m := matchItems(stored, before, agree)
+	if len(m.removed) > 0 {
+		return nil, fmt.Errorf("the object lacks the stored item %s[%d], which the patch would remove; "+
+			"read the object again, and remove items only in the function that you pass", e.path, m.removed[0])
+	}
+	items := make([]any, len(before))
+	for j, i := range m.origins {
+		items[j] = stored[i]
+	}
+	return items, nil
+}
+
+// agree reports whether two values are equal in the fields that both have.
+func agree(a, b any) bool {
+	switch a := a.(type) {
+	case []any:
+		list, _ := b.([]any)
+		return slices.EqualFunc(a, list, agree)
+	case map[string]any:
+		for name, value := range a {
+			if other, ok := asObject(b)[name]; ok && !agree(value, other) {
+				return false
+			}
+		}
+		return asObject(b) != nil
+	default:
+		return a == b
+	}
+}
+
+func isComposite(value any) bool {
+	_, isList := value.([]any)
+	return isList || asObject(value) != nil
+}
+
+// hasMoreFields reports whether stored has a field, at any depth, that seen lacks.
+func hasMoreFields(stored, seen any) bool {
+	if list, ok := stored.([]any); ok {
+		seenList, _ := seen.([]any)
+		return !slices.EqualFunc(list, seenList, func(s, v any) bool { return !hasMoreFields(s, v) })
+	}
+	for name, value := range asObject(stored) {
+		if field, ok := asObject(seen)[name]; !ok || hasMoreFields(value, field) {
+			return true
+		}
+	}
+	return false
+}
+
+// An itemMatching pairs the items of a changed list with those that it had before.
+type itemMatching struct {
+	before, after []any
+
+	origins        map[int]int // from an index in after to one in before
+	removed, added []int       // the indexes in before and in after that have no partner
+}
+
+// matchItems pairs equal items, then items with the same name or type, and then items that were edited in place.
+func matchItems(before, after []any, equal func(old, item any) bool) *itemMatching {
+	m := &itemMatching{before: before, after: after, origins: map[int]int{}}
+	for i := range before {
+		m.removed = append(m.removed, i)
+	}
+	for j := range after {
+		m.added = append(m.added, j)
+	}
+	sameID := func(old, item any) bool { return idOf(old) != "" && idOf(old) == idOf(item) }
+	for _, same := range []func(old, item any) bool{equal, sameID} {
+		if len(before) == len(after) { // items that look alike keep their places
+			m.pair(func(i, j int) bool { return i == j && same(before[i], after[j]) })
+		}
+		m.pair(func(i, j int) bool { return same(before[i], after[j]) })
+	}
+	if slices.Equal(m.removed, m.added) {
+		m.pair(func(i, j int) bool { return i == j && mayBeEditOf(before[i], after[j]) })
+	}
+	return m
+}
+
+// pair gives each added item the first removed item that matches.
+func (m *itemMatching) pair(matches func(i, j int) bool) {
+	m.added = slices.DeleteFunc(m.added, func(j int) bool {
+		at := slices.IndexFunc(m.removed, func(i int) bool { return matches(i, j) })
+		if at >= 0 {
+			m.origins[j] = m.removed[at]
+			m.removed = slices.Delete(m.removed, at, at+1)
+		}
+		return at >= 0
+	})
+}
+
+// uncertain returns the indexes of the removed items that the change may instead have edited.
+func (m *itemMatching) uncertain() []int {
+	return slices.DeleteFunc(slices.Clone(m.removed), func(i int) bool {
+		return len(m.added) == 0 || idOf(m.before[i]) != "" && !slices.Contains(m.added, i)
+	})
+}
+
+// idOf returns the item's name or type, by which most Kubernetes lists identify an item, or "".
+func idOf(item any) string {
+	for _, key := range []string{"name", "type"} {
+		if id, _ := asObject(item)[key].(string); id != "" {
+			return id
+		}
+	}
+	return ""
+}
+
+// mayBeEditOf reports whether item has no other name or type than old, or differs in nothing else.
+func mayBeEditOf(old, item any) bool {
+	withoutID := func(item any) map[string]any {
+		fields := maps.Clone(asObject(item))
+		delete(fields, "name")
+		delete(fields, "type")
+		return fields
+	}
+	return idOf(old) == "" || idOf(item) == "" || reflect.DeepEqual(withoutID(old), withoutID(item))
+}
