@@ -33,6 +33,7 @@ mutations        sim WHAT=mutations
 publish          e2e WHAT=publish
 cache-tools      e2e WHAT=cache-tools
 conformance      e2e WHAT=conformance
+controllers      e2e WHAT=controllers
 e2e              e2e WHAT=fresh ONLY=. BINARIES=compiled
 real-pods        parity WHAT=fresh
 packaged         parity WHAT=packaged
