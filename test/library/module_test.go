@@ -55,6 +55,10 @@ func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
 		t.Parallel()
 		newMirrorCluster(t).testReplicas(t, binaries)
 	})
+	t.Run("configcheck", func(t *testing.T) {
+		t.Parallel()
+		newMirrorCluster(t).testConfigCheck(t, binaries)
+	})
 	t.Run("wrong type does not compile", func(t *testing.T) {
 		files["main.go"] += "func read(r reconciler) (corev1.Secret, bool, error) { return r.configMaps.Get(informer.Key(nil)) }\n"
 		_, err := repository.try(t.Context(), writeModule(t, files), "go", "build", ".")
@@ -88,6 +92,25 @@ func (c *mirrorCluster) testReplicas(t *testing.T, binaries string) {
 	setHolder("another replica")
 	replica.awaitLog(t, "Lost the Lease")
 	require.Equal(t, fmt.Sprint(replica.cmd.Wait()), "exit status 1")
+}
+
+func (c *mirrorCluster) testConfigCheck(t *testing.T, binaries string) {
+	t.Helper()
+	meta := metav1.ObjectMeta{Namespace: "default", Name: "shop", Annotations: map[string]string{"example.com/config": "shop"}}
+	expect := func(status metav1.ConditionStatus, events int) {
+		t.Helper()
+		for deadline := time.Now().Add(time.Minute); len(c.server.Objects("events")) < events && time.Now().Before(deadline); {
+			time.Sleep(5 * time.Millisecond)
+		}
+		require.Equal(t, len(c.server.Objects("events")), events)
+		require.Equal(t, apiserver.As[corev1.Service](c.server.Objects("services")[0]).Status.Conditions[0].Status, status)
+	}
+	c.server.Put("services", &corev1.Service{ObjectMeta: meta})
+	controller := c.start(t, binaries, "configcheck")
+	expect(metav1.ConditionFalse, 1)
+	c.server.Put("configmaps", &corev1.ConfigMap{ObjectMeta: meta})
+	expect(metav1.ConditionTrue, 2)
+	controller.stop(t)
 }
 
 // A process is one of the guide's programs.

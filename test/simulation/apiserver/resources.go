@@ -67,7 +67,7 @@ func resources() map[string]*Resource {
 		builtIn(core.WithResource("configmaps"), "ConfigMap", configMapRules()),
 		builtIn(coordinationv1.SchemeGroupVersion.WithResource("leases"), "Lease", leaseRules()),
 		builtIn(core.WithResource("serviceaccounts"), "ServiceAccount", rules{}),
-		builtIn(core.WithResource("services"), "Service", rules{}),
+		builtIn(core.WithResource("services"), "Service", rules{status: true}),
 		builtIn(core.WithResource("limitranges"), "LimitRange", limitRangeRules()),
 		builtIn(core.WithResource("secrets"), "Secret", secretRules()),
 		builtIn(core.WithResource("persistentvolumeclaims"), "PersistentVolumeClaim", claimRules()),
