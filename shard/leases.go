@@ -249,7 +249,7 @@ func (l *Leases) writeAssignments(ctx context.Context, v leaseSnapshot, next Div
 	if v.assignmentsLease != nil {
 		lease = v.assignmentsLease.DeepCopy()
 	}
-	lease.Name, lease.Labels = DivisionLease, leaseLabels()
+	lease.Name, lease.Labels = DivisionLease, labels.Merge(lease.Labels, leaseLabels())
 	lease.Spec.HolderIdentity, lease.Spec.RenewTime = &l.cfg.Identity, &now
 	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, assignmentsAnnotation, next.String())
 	var err error

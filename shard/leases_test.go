@@ -117,3 +117,15 @@ func hold(t *testing.T, l *Leases) {
 func recordFor(l *Leases) resourcelock.LeaderElectionRecord {
 	return resourcelock.LeaderElectionRecord{HolderIdentity: l.Identity(), LeaseDurationSeconds: 15}
 }
+
+func TestWritingAssignmentsKeepsOtherLabels(t *testing.T) {
+	s, l, _ := twoShards(t)
+	lease := s.leases[DivisionLease].DeepCopy()
+	lease.Labels = map[string]string{"backup": "yes"}
+	if err := l.writeAssignments(t.Context(), leaseSnapshot{assignmentsLease: lease}, Division{Version: 2}); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.leases[DivisionLease].Labels; got["backup"] != "yes" || len(got) != len(leaseLabels())+1 {
+		t.Errorf("got the labels %v, want backup and %v", got, leaseLabels())
+	}
+}

@@ -172,7 +172,7 @@ func (u Use) Saved(report cachespec.Report, task string, stepSeconds float64, no
 }
 
 // Changes returns a merge patch for the record's status annotations. It stores the saved entries, and removes expired and
-// surplus ones. It names no other entry, so concurrent patches need no precondition.
+// surplus ones. It names no other entry, so only a patch that removes one needs a precondition.
 func Changes(record *crds.ResolutionRequest, saved []Entry, now time.Time) (map[string]*string, error) {
 	changes := map[string]*string{}
 	for key := range record.Status.Annotations {

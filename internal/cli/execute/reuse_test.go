@@ -436,6 +436,24 @@ func TestPVCIsTakenOverOnlyIfNothingNeedsIt(t *testing.T) {
 	}
 }
 
+func TestTakeoverKeepsAnOwnerThatIsAddedDuringTheUpload(t *testing.T) {
+	n := newNamespace(t, "a=old")
+	key := types.NamespacedName{Namespace: "ci", Name: path.Base(n.complete(n.start(), "True").volume)}
+	backup := metav1.OwnerReference{APIVersion: "example.com/v1", Kind: "Backup", Name: "b", UID: "b"}
+	claim := func() *corev1.PersistentVolumeClaim {
+		stored, _ := n.Object(cluster.ResourceClaims, key)
+		return apiserver.As[corev1.PersistentVolumeClaim](stored).DeepCopy()
+	}
+	n.beforeExec = func(string, string) error {
+		owned := claim()
+		n.beforeExec, owned.OwnerReferences = nil, append(owned.OwnerReferences, backup)
+		n.Put(cluster.ResourceClaims, owned)
+		return nil
+	}
+	second := n.start()
+	require.Equal(t, claim().OwnerReferences, append(runspec.OwnedBy(second.run), backup))
+}
+
 func TestExpiredPVCIsDeletedAfterAnUpdateUnlessARunHasTakenIt(t *testing.T) {
 	for update, want := range map[string]int{"annotations: {changed: x}": 1, "labels: {changed: x}": 2, "ownerReferences: [{uid: rerun}]": 2} {
 		n := newNamespace(t, "a/f", "b/f")

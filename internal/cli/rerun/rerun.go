@@ -19,6 +19,7 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/origin"
+	"millrace/reconcile/call"
 	"millrace/reconcile/concurrency"
 	"millrace/reconcile/rerun"
 )
@@ -27,7 +28,8 @@ var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)
 
 // Source gets the PipelineRun to rerun. With onlyFailed (--failed), the run must have completed.
 func Source(ctx context.Context, client *cluster.Client, key types.NamespacedName, onlyFailed bool) (*crds.PipelineRun, error) {
-	source, err := cluster.Read[crds.PipelineRun](ctx, client.RunRequest(client.API.Get(), crds.KindPipelineRun).Name(key.Name))
+	// Unlike cluster.Read, call.Get rejects an unknown field, which the copy would silently lack.
+	source, err := call.Get[crds.PipelineRun](ctx, client.RunRequest(client.API.Get(), crds.KindPipelineRun).Name(key.Name), crds.KindPipelineRun)
 	if err != nil {
 		return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
 	}

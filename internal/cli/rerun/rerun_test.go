@@ -7,12 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/types"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/test/util/reconciletest"
 	"millrace/test/util/require"
+	"millrace/test/util/testserver"
 )
 
 func TestRerunCopyDropsFinalizersAndPerRunMetadata(t *testing.T) {
@@ -70,4 +73,15 @@ spec:
 	require.Equal(t, NewPreview(t.Context(), api, source, false).Warnings[0],
 		"Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
 	require.Equal(t, copyForRerun(source, false).Annotations, map[string]string{crds.AnnotationReuseKey: "", crds.AnnotationCacheBranch: ""})
+}
+
+func TestRunWithAnUnknownFieldIsNotCopied(t *testing.T) {
+	server := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = fmt.Fprint(w, `{"kind":"PipelineRun","metadata":{"name":"first"},"spec":{"pipelineSpec":{"tasks":[{"name":"b","runAftr":["a"]}]}}}`)
+	})
+	client, err := typedcorev1.NewForConfig(testserver.Serve(t, server).Config())
+	require.NoError(t, err)
+	_, err = Source(t.Context(), &cluster.Client{API: client.RESTClient(), Namespace: "ci"}, types.NamespacedName{Namespace: "ci", Name: "first"}, false)
+	require.Contains(t, fmt.Sprint(err), "runAftr")
 }

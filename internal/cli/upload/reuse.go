@@ -189,13 +189,21 @@ func (v *Volumes) isMounted(ctx context.Context, claim string) bool {
 	})
 }
 
-// setOwners sets a PVC's owners and labels. The resourceVersion in meta is a precondition, unless it is empty.
-func (v *Volumes) setOwners(ctx context.Context, claim string, meta metav1.ObjectMeta) error {
+// setOwners gives a PVC the owners and labels in meta, and removes the dropped owners. Other owners stay. The resourceVersion in meta
+// is a precondition, unless it is empty.
+func (v *Volumes) setOwners(ctx context.Context, claim string, meta metav1.ObjectMeta, dropped ...metav1.OwnerReference) error {
+	var owners []any
+	for _, owner := range meta.OwnerReferences {
+		owners = append(owners, owner)
+	}
+	for _, owner := range dropped {
+		owners = append(owners, map[string]any{"$patch": "delete", "uid": owner.UID})
+	}
 	changed := map[string]any{crds.LabelTemporary: nil}
 	for name, value := range meta.Labels {
 		changed[name] = value
 	}
-	patch := map[string]any{"labels": changed, "ownerReferences": meta.OwnerReferences}
+	patch := map[string]any{"labels": changed, "ownerReferences": owners}
 	if meta.ResourceVersion != "" {
 		patch["resourceVersion"] = meta.ResourceVersion
 	}
@@ -207,7 +215,7 @@ func (v *Volumes) patchClaimMetadata(ctx context.Context, claim string, metadata
 	if err != nil {
 		return err
 	}
-	return v.patchClaim(ctx, claim, types.MergePatchType, string(patch))
+	return v.patchClaim(ctx, claim, types.StrategicMergePatchType, string(patch))
 }
 
 // rebind binds a source's workspace to the PVC with the given name.
@@ -252,7 +260,8 @@ func (v *Volumes) reuseLess(ctx context.Context, run metav1.Object, cause error)
 			if source.dirty {
 				returned = labels.Merge(returned, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload], crds.LabelTemporary: released})
 			}
-			_ = v.setOwners(ctx, old, metav1.ObjectMeta{Labels: returned, OwnerReferences: taken.OwnerReferences}) // at worst, it stays as long as run
+			restored := metav1.ObjectMeta{Labels: returned, OwnerReferences: taken.OwnerReferences}
+			_ = v.setOwners(ctx, old, restored, runspec.OwnedBy(run)...) // at worst, it stays as long as run
 		case !source.dirty || v.BindingsFixed: // the PVC is still empty, or Tekton's webhook would reject another one
 			continue
 		default:

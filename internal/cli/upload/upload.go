@@ -16,6 +16,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
@@ -177,7 +178,10 @@ func (u Uploader) upload(ctx context.Context, c cluster.Container, run metav1.Ob
 		err = u.sendAll(ctx, c, source)
 	}
 	if err == nil && source.taken != nil {
-		err = u.Volumes.setOwners(ctx, source.claim.Name, metav1.ObjectMeta{Labels: source.claim.Labels, OwnerReferences: runspec.OwnedBy(run)})
+		earlierRuns := slices.DeleteFunc(slices.Clone(source.taken.OwnerReferences), func(o metav1.OwnerReference) bool {
+			return !strings.HasPrefix(o.APIVersion, crds.Group+"/") || o.UID == run.GetUID()
+		})
+		err = u.Volumes.setOwners(ctx, source.claim.Name, metav1.ObjectMeta{Labels: source.claim.Labels, OwnerReferences: runspec.OwnedBy(run)}, earlierRuns...)
 	}
 	if err != nil {
 		return err

@@ -84,7 +84,7 @@ func (c *fakeCluster) write(r *http.Request, name, patch string) (code int) {
 	case labels:
 		c.writes = append(c.writes, name)
 	default:
-		c.writes = append(c.writes, name+":"+cmp.Or(regexp.MustCompile(`takeover|\w*Cancelled|r.example/ci`).FindString(patch), r.Method))
+		c.writes = append(c.writes, name+":"+cmp.Or(regexp.MustCompile(`takeover|Verified|\w*Cancelled|r.example/ci`).FindString(patch), r.Method))
 	}
 	return http.StatusOK
 }
@@ -151,14 +151,17 @@ func TestRunIsLabelledAfterEverythingThatItOwns(t *testing.T) {
 		claim:                                    {},
 	}
 	const spec = `,"spec":{"workspaces":[{"name":"w","volumeClaimTemplate":{}}],"status":%q}`
-	for _, test := range []struct{ status, failing, rejected, want string }{
+	for _, test := range []struct{ status, conditions, failing, rejected, want string }{
 		{want: "p:takeover a-pod a-retry a custom b nested prestarted set-0 set " + claim + " p"},
 		{failing: "custom", want: "p:takeover a-pod a-retry a"},
 		{rejected: "custom", want: "Warning TakeoverFailed"},
 		{rejected: "p", status: "Cancelled", want: "Warning TakeoverFailed a:TaskRunCancelled custom:RunCancelled nested:Cancelled " +
 			"prestarted:DELETE set:DELETE " + claim + ":DELETE status:Cancelled"},
+		{rejected: "p", status: "Cancelled", conditions: `{"type":"Verified"}`, want: "Warning TakeoverFailed a:TaskRunCancelled custom:RunCancelled " +
+			"nested:Cancelled prestarted:DELETE set:DELETE " + claim + ":DELETE status:Verified"},
 	} {
-		got, err := adopt(t, fakeCluster{rest: fmt.Sprintf(spec, test.status), stopped: true, lists: lists, failing: test.failing, rejected: test.rejected})
+		rest := fmt.Sprintf(spec, test.status) + `,"status":{"conditions":[` + test.conditions + `]}`
+		got, err := adopt(t, fakeCluster{rest: rest, stopped: true, lists: lists, failing: test.failing, rejected: test.rejected})
 		if got != test.want || (err != nil) != (test.failing != "") {
 			t.Errorf("%+v: got %q (%v)", test, got, err)
 		}

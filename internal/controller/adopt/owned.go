@@ -28,6 +28,7 @@ type object struct {
 		Workspaces []crds.WorkspaceBinding `json:"workspaces"`
 	} `json:"spec"`
 	Status struct {
+		Conditions     crds.Conditions   `json:"conditions"`
 		StartTime      *metav1.Time      `json:"startTime"`
 		CompletionTime *metav1.Time      `json:"completionTime"`
 		RetriesStatus  []json.RawMessage `json:"retriesStatus"`

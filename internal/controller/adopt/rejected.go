@@ -37,7 +37,7 @@ func (a *Adopter) handleRejection(ctx context.Context, kind string, run *object,
 			return err
 		}
 	}
-	var conditions crds.Conditions
+	conditions := run.Status.Conditions
 	conditions.Set(crds.Condition{
 		Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: run.Spec.Status, Message: fmt.Sprintf("%s %q was cancelled", kind, run.Name),
 	}, time.Now())

@@ -74,9 +74,11 @@ type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
-		ManagedBy *string `json:"managedBy"`
+		ManagedBy *string                    `json:"managedBy"`
+		Status    crds.PipelineRunSpecStatus `json:"status"`
 	} `json:"spec"`
 	Status struct {
+		StartTime       *metav1.Time                `json:"startTime"`
 		Conditions      crds.Conditions             `json:"conditions"`
 		ChildReferences []crds.ChildStatusReference `json:"childReferences"`
 	} `json:"status"`

@@ -184,7 +184,7 @@ func (r *Reconciler) readPartialRun(key types.NamespacedName) (crds.PipelineRun,
 	head, ok, err := r.parts.Caches.Head(key)
 	return crds.PipelineRun{
 		ObjectMeta: head.ObjectMeta,
-		Spec:       crds.PipelineRunSpec{ManagedBy: head.Spec.ManagedBy},
-		Status:     crds.PipelineRunStatus{Conditions: head.Status.Conditions, ChildReferences: head.Status.ChildReferences},
+		Spec:       crds.PipelineRunSpec{ManagedBy: head.Spec.ManagedBy, Status: head.Spec.Status},
+		Status:     crds.PipelineRunStatus{StartTime: head.Status.StartTime, Conditions: head.Status.Conditions, ChildReferences: head.Status.ChildReferences},
 	}, ok, err
 }

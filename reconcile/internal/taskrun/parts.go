@@ -57,9 +57,11 @@ type Head struct {
 	metav1.ObjectMeta `json:"metadata"`
 
 	Spec struct {
-		ManagedBy *string `json:"managedBy"`
+		ManagedBy *string                `json:"managedBy"`
+		Status    crds.TaskRunSpecStatus `json:"status"`
 	} `json:"spec"`
 	Status struct {
+		StartTime  *metav1.Time    `json:"startTime"`
 		Conditions crds.Conditions `json:"conditions"`
 	} `json:"status"`
 }

@@ -142,8 +142,8 @@ func (r *Reconciler) readPartialRun(key types.NamespacedName) (crds.TaskRun, boo
 	head, ok, err := r.parts.Caches.Head(key)
 	return crds.TaskRun{
 		ObjectMeta: head.ObjectMeta,
-		Spec:       crds.TaskRunSpec{ManagedBy: head.Spec.ManagedBy},
-		Status:     crds.TaskRunStatus{Conditions: head.Status.Conditions},
+		Spec:       crds.TaskRunSpec{ManagedBy: head.Spec.ManagedBy, Status: head.Spec.Status},
+		Status:     crds.TaskRunStatus{StartTime: head.Status.StartTime, Conditions: head.Status.Conditions},
 	}, ok, err
 }
 

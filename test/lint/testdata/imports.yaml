@@ -301,7 +301,8 @@ internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
 internal/cli/rerun: [crds, crds/defaulting, crds/validation, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster,
   internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency,
-  reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require]
+  reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require,
+  test/util/testserver]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
 internal/cli/runspec: [crds, internal/base/pure, reconcile/rerun]

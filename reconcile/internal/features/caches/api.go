@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -85,9 +86,17 @@ type recordCaches struct{ Saved []buildcache.Entry }
 
 func (recordCaches) String() string { return "record the saved caches" }
 
+const maxConflicts = 5 // how often a task reads the record again after another task has changed it
+
 // Perform does not fail, because a task's outcome must not depend on its caches.
 func (a recordCaches) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ error) {
-	if err := writeRecord(ctx, p, a.Saved); err != nil {
+	err := writeRecord(ctx, p, a.Saved)
+	for range maxConflicts {
+		if apierrors.IsConflict(err) {
+			err = writeRecord(ctx, p, a.Saved)
+		}
+	}
+	if err != nil {
 		p.Event(corev1.EventTypeWarning, "CacheNotRecorded", "later tasks restore the previous state of the caches: "+err.Error())
 	}
 	return false, nil
@@ -123,7 +132,11 @@ func writeRecord(ctx context.Context, p *taskrun.Pass, saved []buildcache.Entry)
 		return err
 	}
 	done := crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}}
-	patch, err := json.Marshal(map[string]any{"status": map[string]any{
+	metadata := map[string]string{}
+	if slices.Contains(slices.Collect(maps.Values(changes)), nil) { // another task may have saved the removed entry again
+		metadata["resourceVersion"] = record.ResourceVersion
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": metadata, "status": map[string]any{
 		"annotations": changes, "conditions": done,
 		"observedGeneration": 1, "data": "", "source": struct{}{}, "refSource": struct{}{}, // for Tekton's controller and CRD
 	}})
