@@ -114,7 +114,8 @@ type Any interface {
 // before [Group.Run].
 func (c *Controller) Owns(children Any, filters ...predicate.Func) *Controller {
 	source, owner := children.Indexer().Name(), c.primary.kind.GroupKind()
-	namespaced, clusterScoped := handler.EnqueueOwner(source, owner, c.queue), handler.EnqueueClusterOwner(source, owner, c.queue)
+	namespaced := handler.EnqueueOwner(source, owner, ordinaryQueue{c.queue})
+	clusterScoped := handler.EnqueueClusterOwner(source, owner, ordinaryQueue{c.queue})
 	children.Handle(handler.When(predicate.And(filters...), func(change indexer.Change) {
 		switch hasNamespace := c.keyHasNamespace.Load(); {
 		case hasNamespace == nil: // No owner has been seen yet. Its own creation will enqueue it.

@@ -292,6 +292,30 @@ func TestOwnWriteToAChildDoesNotEndTheBackoff(t *testing.T) {
 	}
 }
 
+// Guarantee 8: the reconcile's own deletion does not end the backoff either.
+func TestOwnDeletionDoesNotEndTheBackoff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.Apply("configmaps/default/web", `{}`)
+		configMaps, secrets := informer.New[corev1.ConfigMap](c.group, informer.Config{}), informer.New[corev1.Secret](c.group, informer.Config{})
+		var tries atomic.Int32
+		informer.NewController(configMaps, func(ctx context.Context, owner *corev1.ConfigMap) (reconcile.Result, error) {
+			if tries.Add(1) == 100 { // ends a hot loop
+				return reconcile.Result{}, nil
+			}
+			var child *corev1.Secret
+			err := secrets.CreateOrPatch(ctx, web, func(s *corev1.Secret) error {
+				child = s
+				return reconcile.SetControllerReference(owner, configMaps.Kind(), s)
+			})
+			return reconcile.Result{}, errors.Join(errors.New("failed"), err, secrets.Delete(ctx, child))
+		}, reconcile.PoolConfig{}).Owns(secrets)
+		c.start()
+		pass(time.Minute)
+		require.Equal(t, tries.Load(), 14)
+	})
+}
+
 func TestKeyThatTriggersItselfIsThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)

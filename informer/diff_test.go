@@ -97,12 +97,11 @@ func TestPatchKeepsFieldsThatTheTypeLacks(t *testing.T) {
 		{"last key", `colors: {a: b}, x: 1`, `x: 1`, func(g *partialGadget) { delete(g.Spec.Colors, "a") }},
 		{"edited item", unnamed, `parts: [{image: i, x: 1}, {image: k, x: 2}]`, func(g *partialGadget) { g.Spec.Parts[1].Image = "k" }},
 		{"removed item", unnamed, `parts: [{image: j, x: 2}]`, func(g *partialGadget) { g.Spec.Parts = g.Spec.Parts[1:] }},
-		{"renamed item", named, `parts: [{name: c, image: i, x: 1}, {name: b, image: i, x: 2}]`, func(g *partialGadget) { g.Spec.Parts[0].Name = "c" }},
 		{"rebuilt list", named, `parts: [{name: b, image: j, x: 2}, {name: c}, {name: a, x: 1}]`, func(g *partialGadget) {
 			g.Spec.Parts = []part{{Name: "b", Image: "j"}, {Name: "c"}, {Name: "a"}}
 		}},
 		{"struct in an item", `parts: [{scale: {min: 1, x: 1}}]`, `parts: [{scale: {min: 0, x: 1}}]`, func(g *partialGadget) { g.Spec.Parts[0].Scale.Min = 0 }},
-		{"replaced item without other fields", `parts: [{name: a, image: i}]`, `parts: [{name: c}]`, func(g *partialGadget) { g.Spec.Parts[0] = part{Name: "c"} }},
+		{"replaced item without other fields", `parts: [{name: a, image: ""}]`, `parts: [{name: c}]`, func(g *partialGadget) { g.Spec.Parts[0] = part{Name: "c"} }},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -152,19 +151,36 @@ func TestPatchFindsTheItemsOfAListThatWasSortedBefore(t *testing.T) {
 	})
 }
 
-func TestPatchThatCouldLoseFieldsOfAnItemIsRejected(t *testing.T) {
+func TestPatchThatCouldMixUpItemsIsRejected(t *testing.T) {
+	for _, tc := range []struct {
+		name, parts string
+		change      func([]part) []part
+	}{
+		{"replaced or renamed", `{name: a, x: 1}`, func([]part) []part { return []part{{Name: "c"}} }},
+		{"unknown empty field", `{name: a, emptyDir: {}}`, func([]part) []part { return []part{{Name: "c"}} }},
+		{"edited or removed", `{image: i, x: 1}`, func([]part) []part { return []part{{Image: "j"}, {Image: "k"}} }},
+		{"one of two that look alike", `{image: i, x: 1}, {image: i, x: 2}`, func(parts []part) []part { return parts[1:] }},
+		{"one of two with a name", `{name: a, image: i, x: 1}, {name: a, x: 2}`, func([]part) []part { return []part{{Name: "a", Image: "j"}} }},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t)
+				gadgets, _ := startGadgets(t, c, "spec: {parts: ["+tc.parts+"]}", nil)
+				g := cached(t, gadgets)
+				err := gadgets.Patch(t.Context(), g, func() { g.Spec.Parts = tc.change(g.Spec.Parts) })
+				require.Contains(t, fmt.Sprint(err), ".spec.parts[", "has fields that the Go type lacks", "declare those fields")
+				require.Equal(t, c.writes.take(), "")
+			})
+		})
+	}
+}
+
+func TestPatchOfAListThatLacksAStoredItemIsRejected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t)
-		gadgets, _ := startGadgets(t, c, `spec: {parts: [{name: a, image: i, x: 1}, {image: j, x: 2}]}`, nil)
-		replaced, moved, short := cached(t, gadgets), cached(t, gadgets), cached(t, gadgets)
-		short.Spec.Parts = short.Spec.Parts[:1]
-		for want, err := range map[string]error{
-			".spec.parts[0] has fields that the Go type lacks": gadgets.Patch(t.Context(), replaced, func() { replaced.Spec.Parts[0] = part{Name: "c"} }),
-			".spec.parts[1] has fields that the Go type lacks": gadgets.Patch(t.Context(), moved, func() { moved.Spec.Parts = append(moved.Spec.Parts[:1], part{}, part{}) }),
-			"the object lacks the stored item .spec.parts[1]":  gadgets.Patch(t.Context(), short, func() { short.Spec.Parts[0].Image = "k" }),
-		} {
-			require.Contains(t, fmt.Sprint(err), want)
-		}
-		require.Equal(t, c.writes.take(), "")
+		gadgets, _ := startGadgets(t, newCluster(t), `spec: {parts: [{name: a}, {name: b}]}`, nil)
+		g := cached(t, gadgets)
+		g.Spec.Parts = g.Spec.Parts[:1]
+		err := gadgets.Patch(t.Context(), g, func() { g.Spec.Parts[0].Image = "i" })
+		require.Contains(t, fmt.Sprint(err), "the object lacks the stored item .spec.parts[1]")
 	})
 }

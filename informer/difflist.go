@@ -1,8 +1,9 @@
 package informer
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 )
@@ -20,13 +21,13 @@ func (r *editor) applyToList(e edit, after []any) ([]any, error) {
 		return nil, err
 	}
 	items := matchItems(before, after, reflect.DeepEqual)
-	for _, i := range items.uncertain() {
-		if hasMoreFields(stored[i], before[i]) {
-			return nil, fmt.Errorf("%s[%d] has fields that the Go type lacks, and the change may have edited or replaced that item; "+
-				"declare those fields, or edit items in one patch and add or remove items in another", e.path, i)
+	result, slice := slices.Clone(after), indirect(e.value)
+	for _, i := range items.removed {
+		if items.isUncertain(i, stored) && (hasMoreFields(stored[i], before[i]) || hasUndeclaredFields(stored[i], slice)) {
+			return nil, fmt.Errorf("%s[%d] has fields that the Go type lacks, and it is unclear whether the change edits or removes that item; "+
+				"declare those fields, or make separate patches to edit, remove and add items", e.path, i)
 		}
 	}
-	result, slice := slices.Clone(after), indirect(e.value)
 	for j, i := range items.origins {
 		if stored[i] == nil {
 			continue
@@ -80,18 +81,33 @@ func isComposite(value any) bool {
 	return isList || asObject(value) != nil
 }
 
-// hasMoreFields reports whether stored has a field, at any depth, that seen lacks.
+// hasMoreFields reports whether stored has a field, at any depth, that seen lacks. It ignores the values that omitempty leaves out.
 func hasMoreFields(stored, seen any) bool {
-	if list, ok := stored.([]any); ok {
-		seenList, _ := seen.([]any)
-		return !slices.EqualFunc(list, seenList, func(s, v any) bool { return !hasMoreFields(s, v) })
-	}
-	for name, value := range asObject(stored) {
-		if field, ok := asObject(seen)[name]; !ok || hasMoreFields(value, field) {
-			return true
+	switch stored := stored.(type) {
+	case []any:
+		list, _ := seen.([]any)
+		return !slices.EqualFunc(stored, list, func(s, v any) bool { return !hasMoreFields(s, v) })
+	case map[string]any:
+		for name, value := range stored {
+			if hasMoreFields(value, asObject(seen)[name]) {
+				return true
+			}
 		}
+		return false
+	default:
+		return seen == nil && !slices.Contains([]any{nil, false, "", json.Number("0")}, stored)
 	}
-	return false
+}
+
+// hasUndeclaredFields reports whether the element type of slice lacks a field of item.
+func hasUndeclaredFields(item any, slice reflect.Value) bool {
+	raw, err := json.Marshal(item)
+	if err != nil || slice.Kind() != reflect.Slice {
+		return true
+	}
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	decoder.DisallowUnknownFields()
+	return decoder.Decode(reflect.New(slice.Type().Elem()).Interface()) != nil
 }
 
 // An itemMatching pairs the items of a changed list with those that it had before.
@@ -102,7 +118,7 @@ type itemMatching struct {
 	removed, added []int       // the indexes in before and in after that have no partner
 }
 
-// matchItems pairs equal items, then items with the same name or type, and then items that were edited in place.
+// matchItems pairs equal items, then items with the same name or type, and then items without either that were edited in place.
 func matchItems(before, after []any, equal func(old, item any) bool) *itemMatching {
 	m := &itemMatching{before: before, after: after, origins: map[int]int{}}
 	for i := range before {
@@ -111,15 +127,12 @@ func matchItems(before, after []any, equal func(old, item any) bool) *itemMatchi
 	for j := range after {
 		m.added = append(m.added, j)
 	}
-	sameID := func(old, item any) bool { return idOf(old) != "" && idOf(old) == idOf(item) }
 	for _, same := range []func(old, item any) bool{equal, sameID} {
-		if len(before) == len(after) { // items that look alike keep their places
-			m.pair(func(i, j int) bool { return i == j && same(before[i], after[j]) })
-		}
+		m.pair(func(i, j int) bool { return i == j && same(before[i], after[j]) }) // items that look alike keep their places
 		m.pair(func(i, j int) bool { return same(before[i], after[j]) })
 	}
 	if slices.Equal(m.removed, m.added) {
-		m.pair(func(i, j int) bool { return i == j && mayBeEditOf(before[i], after[j]) })
+		m.pair(func(i, j int) bool { return i == j && (idOf(before[i]) == "" || idOf(after[j]) == "") })
 	}
 	return m
 }
@@ -136,12 +149,20 @@ func (m *itemMatching) pair(matches func(i, j int) bool) {
 	})
 }
 
-// uncertain returns the indexes of the removed items that the change may instead have edited.
-func (m *itemMatching) uncertain() []int {
-	return slices.DeleteFunc(slices.Clone(m.removed), func(i int) bool {
-		return len(m.added) == 0 || idOf(m.before[i]) != "" && !slices.Contains(m.added, i)
-	})
+// isUncertain reports whether the change may not have removed item i. It may have edited or renamed the item, or removed
+// another one that the Go type cannot tell from it.
+func (m *itemMatching) isUncertain(i int, stored []any) bool {
+	old := m.before[i]
+	for j, twin := range m.origins {
+		edited := !reflect.DeepEqual(m.before[twin], m.after[j])
+		if reflect.DeepEqual(old, m.before[twin]) && !reflect.DeepEqual(stored[i], stored[twin]) || edited && sameID(old, m.before[twin]) {
+			return true
+		}
+	}
+	return slices.Contains(m.added, i) || len(m.added) > 0 && idOf(old) == ""
 }
+
+func sameID(a, b any) bool { return idOf(a) != "" && idOf(a) == idOf(b) }
 
 // idOf returns the item's name or type, by which most Kubernetes lists identify an item, or "".
 func idOf(item any) string {
@@ -151,15 +172,4 @@ func idOf(item any) string {
 		}
 	}
 	return ""
-}
-
-// mayBeEditOf reports whether item has no other name or type than old, or differs in nothing else.
-func mayBeEditOf(old, item any) bool {
-	withoutID := func(item any) map[string]any {
-		fields := maps.Clone(asObject(item))
-		delete(fields, "name")
-		delete(fields, "type")
-		return fields
-	}
-	return idOf(old) == "" || idOf(item) == "" || reflect.DeepEqual(withoutID(old), withoutID(item))
 }

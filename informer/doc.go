@@ -6,7 +6,7 @@
 //	 │                                                                │            ▲
 //	 └─ Controller                                                 workqueue ─▶ reconcile
 //
-// Start reading at informer.go. controller.go has the workers, write.go the requests, and group.go runs everything.
+// Start reading at informer.go. controller.go has the workers, write.go the writes, and group.go runs everything.
 // mergepatch.go builds a patch. The package uses only the stages' exported API, so a program that outgrows it
 // can wire them by hand.
 //
@@ -21,7 +21,7 @@
 //     changed since it was read. If nothing changed, no request is sent.
 //  6. A change to an owned object enqueues its owner, whether the owner is namespaced or cluster-scoped.
 //  7. On shutdown, running reconciles finish before the caches stop.
-//  8. Any event for a key ends its backoff. After an error, the events of the key's own creates and patches do not.
+//  8. Any event for a key ends its backoff. After an error, the events of the key's own writes do not.
 //
 // # Concurrency
 //

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"reflect"
 
@@ -19,7 +20,7 @@ import (
 	"millrace/wire"
 )
 
-// patchFor returns the JSON merge patch for a change to object, which had the fields before. It may modify before.
+// patchFor returns the JSON merge patch for a change to object, which had the fields before.
 // It calls readStored only if the change has edited a list of objects, or emptied a struct or a map.
 func patchFor(object any, before map[string]any, readStored func() (map[string]any, error)) (map[string]any, error) {
 	after, err := fieldsOf(object)
@@ -27,8 +28,7 @@ func patchFor(object any, before map[string]any, readStored func() (map[string]a
 		return nil, err
 	}
 	// Remove annotations one by one. Removing the whole map would also erase those that the transform stripped.
-	child(child(before, "metadata"), "annotations")
-	child(child(after, "metadata"), "annotations")
+	before, after = withAnnotations(before), withAnnotations(after)
 
 	var r editor
 	changed, err := r.applyToObject(edit{before, before, after, "", reflect.ValueOf(object)}, after)
@@ -39,9 +39,18 @@ func patchFor(object any, before map[string]any, readStored func() (map[string]a
 	if err != nil {
 		return nil, err
 	}
-	child(child(stored, "metadata"), "annotations")
+	stored = withAnnotations(stored)
 	changed, err = r.applyToObject(edit{stored, before, after, "", reflect.ValueOf(object)}, after)
 	return mergePatch(stored, changed), err
+}
+
+// withAnnotations returns a copy of object in which metadata.annotations exists.
+func withAnnotations(object map[string]any) map[string]any {
+	object = maps.Clone(object)
+	metadata := maps.Clone(child(object, "metadata"))
+	child(metadata, "annotations")
+	object["metadata"] = metadata
+	return object
 }
 
 // storedFields returns the fields of one version of an object as the server stores them. It returns a conflict error if that version is gone.
@@ -76,6 +85,14 @@ func fieldsOf(object any) (map[string]any, error) {
 		return nil, err
 	}
 	return decodeFields(raw)
+}
+
+// restore gives object the fields that fieldsOf returned for it earlier.
+func restore[T any](object *T, earlier map[string]any) {
+	var restored T
+	if raw, err := json.Marshal(earlier); err == nil && json.Unmarshal(raw, &restored) == nil { // both have worked for this object
+		*object = restored
+	}
 }
 
 // decodeFields keeps numbers as text, because a float64 would round large integers.

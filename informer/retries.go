@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/handler"
+	"millrace/indexer"
 	"millrace/workqueue"
 )
 
@@ -26,7 +28,7 @@ const (
 	forOthersChange                 // any event but those of its own writes ends its backoff
 )
 
-// An attempt is a key's latest reconcile. Its lists hold resourceVersions.
+// An attempt is a key's latest reconcile. Its lists name events; see eventName.
 type attempt struct {
 	wait waitKind
 	// The event of an earlier reconcile's write can still arrive, because handlers run after the cache is updated.
@@ -35,8 +37,18 @@ type attempt struct {
 	events []string
 }
 
-func (a *attempt) isEndedBy(resourceVersion string) bool {
-	return a.wait == forAnyChange || !slices.Contains(a.writes, resourceVersion) && !slices.Contains(a.earlierWrites, resourceVersion)
+// eventName identifies an event by its resourceVersion. A delete request returns none, so a deletion goes by the object's name.
+func eventName(cause workqueue.Cause) string {
+	if cause.Event == indexer.Deleted.String() {
+		return deletionOf(cause.Name)
+	}
+	return cause.NewRV
+}
+
+func deletionOf(name string) string { return "deletion of " + name }
+
+func (a *attempt) isEndedBy(event string) bool {
+	return a.wait == forAnyChange || !slices.Contains(a.writes, event) && !slices.Contains(a.earlierWrites, event)
 }
 
 func (r *retries) start(key types.NamespacedName) {
@@ -52,11 +64,11 @@ func (r *retries) start(key types.NamespacedName) {
 	r.byKey[key] = next
 }
 
-func (r *retries) wrote(key types.NamespacedName, resourceVersion string) {
+func (r *retries) wrote(key types.NamespacedName, event string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if a := r.byKey[key]; a != nil {
-		a.writes = append(a.writes, resourceVersion)
+		a.writes = append(a.writes, event)
 	}
 }
 
@@ -80,8 +92,13 @@ func (r *retries) endsBackoff(key types.NamespacedName, cause workqueue.Cause) b
 	defer r.mu.Unlock()
 	a := r.byKey[key]
 	if a != nil && a.wait == running {
-		a.events = append(a.events, cause.NewRV)
+		a.events = append(a.events, eventName(cause))
 		return false
 	}
-	return a != nil && a.isEndedBy(cause.NewRV)
+	return a != nil && a.isEndedBy(eventName(cause))
 }
+
+// ordinaryQueue makes a handler's urgent events ordinary ones, so that endsBackoff decides about them too.
+type ordinaryQueue struct{ handler.Queue }
+
+func (q ordinaryQueue) AddUrgent(key types.NamespacedName, cause workqueue.Cause) { q.Add(key, cause) }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/informer"
+	"millrace/reflector"
 	"millrace/test/util/require"
 )
 
@@ -66,6 +67,32 @@ func TestPatchConflictsOnlyForAStaleObject(t *testing.T) {
 		stored, found, err := widgets.Fetch(t.Context(), web)
 		require.Equal(t, w.Generation, stored.Generation)
 		require.Equal(t, fmt.Sprintln(stored.Spec.Size, stored.Status.Phase, found, err), "2 Done true <nil>\n")
+	})
+}
+
+func TestRetryOfAFailedPatchSendsTheChangeAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		widgets := c.startWidgets()
+		w := cached(t, widgets)
+		grow := func() { w.Spec.Size++ }
+		repair := c.Fail("/web$", apierrors.NewServiceUnavailable("restarting"))
+		require.Contains(t, fmt.Sprint(widgets.Patch(t.Context(), w, grow)), "restarting")
+		require.Equal(t, w, cached(t, widgets))
+		repair()
+		require.NoError(t, widgets.Patch(t.Context(), w, grow))
+		require.Contains(t, c.writes.take(), `"spec":{"size":2}`)
+	})
+}
+
+func TestCreateOfAnObjectThatIsNotWatchedReportsTheCause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.Apply("configmaps/default/web", `{}`)
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{Reflector: reflector.Config{Namespace: "other"}})
+		c.start()
+		err := configMaps.CreateOrPatch(t.Context(), web, func(*corev1.ConfigMap) error { return nil })
+		require.Contains(t, fmt.Sprint(err), "already exists", "the informer's namespace and selectors")
 	})
 }
 
@@ -145,7 +172,7 @@ func TestInvalidWriteReportsTheFix(t *testing.T) {
 			"patch Widget default/web: the object has no resourceVersion; pass": widgets.Patch(t.Context(), unread, func() { unread.Spec.Size = 2 }),
 			"delete Widget default/web: the object has no UID; pass":            widgets.Delete(t.Context(), unread),
 			"the change renamed Widget default/web to default/db; leave":        widgets.Patch(t.Context(), renamed, func() { renamed.Name = "db" }),
-			"if the object exists, enable subresources.status in its CRD":       widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" }),
+			"has no status subresource; use Patch, or enable it in the CRD":     widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" }),
 		} {
 			require.Contains(t, fmt.Sprint(err), want)
 		}

@@ -1,0 +1,43 @@
+package informer
+
+import (
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// This file adds the likely fix to the API server's errors.
+
+const checkPath = "check that the resource exists, and that the key has a namespace only if the kind is namespaced"
+
+func explainPatchError(err error, subresource []string) error {
+	switch {
+	case apierrors.HasStatusCause(err, metav1.CauseTypeFieldValueRequired):
+		return fmt.Errorf("%w; a patch omits a field that keeps its zero value, so make such a field a pointer", err)
+	case apierrors.IsNotFound(err) && subresource != nil:
+		return fmt.Errorf("%w; if the object exists, its kind has no status subresource; use Patch, or enable it in the CRD", err)
+	default:
+		return err
+	}
+}
+
+func (s *stages) explainCreateError(err error, object metav1.Object) error {
+	switch {
+	case apierrors.IsMethodNotSupported(err):
+		return fmt.Errorf("%w; %s", err, checkPath)
+	case apierrors.IsAlreadyExists(err) && !s.expectsEventFor(object):
+		return fmt.Errorf("%w; check that the informer's namespace and selectors include the object", err)
+	default:
+		return err
+	}
+}
+
+// wrap names the request that failed. It returns nil if err is nil.
+func (s *stages) wrap(verb string, key types.NamespacedName, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s %s %s: %w", verb, s.kind.Kind, key, err)
+}
