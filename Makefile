@@ -43,11 +43,11 @@ endif
 VARIANT = +@rule=$$(hack/targets.sh resolve $@ '$(WHAT)'); exec $(MAKE) $$rule WHAT=
 
 # make unit runs these packages under the race detector.
-CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|shard|examples/foo|internal/controller/(leader|manager|runs|inspect|settings)|internal/remote/resolver|internal/cli/logs|test/stagetest
+CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|examples/foo|internal/controller/(shard|leader|manager|runs|inspect|settings)|internal/remote/resolver|internal/cli/logs|test/stagetest
 # make unit WHAT=fips runs these packages. FIPS mode cannot seed a second random generator in a synctest bubble,
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
-CRYPTOGRAPHIC := ./entrypoint/transfer ./reconcile/coschedule ./reconcile/internal/taskrun ./reconcile/internal/taskrun/pod ./webhook/... \
-	$(addprefix ./internal/,base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
+CRYPTOGRAPHIC := ./entrypoint/transfer ./internal/engine/coschedule ./internal/engine/taskrun ./internal/engine/taskrun/pod \
+	$(addprefix ./internal/,controller/webhook/... base/pure controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
 # make unit and .ci/run skip these tests. make unit WHAT=full runs all but the first, which is make sim WHAT=mutations.
 SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|OneLargeMatrixAfterAnother
 SLOWEST := $(SLOWEST)|ChecksNameEachMistake|ChaptersPassWithLater|AcceptADifferentProgram|GenerateIsDeterministic|ImageDigestIsReproducible

@@ -8,8 +8,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/manager"
-	"millrace/reconcile/prestart"
-	"millrace/reconcile/taskrun"
+	"millrace/internal/engine/features/prestart"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/workqueue"
 )
 

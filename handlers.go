@@ -11,9 +11,9 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/runs"
+	"millrace/internal/engine/features/prestart"
+	"millrace/internal/engine/released/pipelinerun"
 	"millrace/predicate"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/prestart"
 	"millrace/wire"
 )
 

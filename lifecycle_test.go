@@ -24,7 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/race"
 )

@@ -19,7 +19,7 @@
 //	ServiceAccount, LimitRange         nothing: reconcilers only read these caches
 //
 // handlers.go has the event filters, and workers.go connects the reconcilers. The optional features are listed in
-// reconcile/internal/features/features.go. Those that need their own handlers get them in features.go and beside.go.
+// internal/engine/features/features.go. Those that need their own handlers get them in features.go and beside.go.
 // internal/controller/manager decides when to call start and runWorkers. It adds metrics,
 // tracing, leader election and sharding through hooks.
 package main
@@ -43,14 +43,14 @@ import (
 	"millrace/internal/controller/adopt"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/runs"
+	"millrace/internal/controller/shard"
+	"millrace/internal/engine/features/concurrency"
+	"millrace/internal/engine/features/prestart"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/predicate"
 	"millrace/reconcile"
-	"millrace/reconcile/concurrency"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/prestart"
-	"millrace/reconcile/taskrun"
 	"millrace/reflector"
-	"millrace/shard"
 	"millrace/transform"
 	"millrace/wire"
 	"millrace/workqueue"

@@ -36,7 +36,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/controller/manager"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 	"millrace/test/simulation/apiserver"
 )
 

@@ -22,7 +22,7 @@ import (
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/runs"
-	"millrace/reconcile/pipelinerun"
+	"millrace/internal/engine/released/pipelinerun"
 	"millrace/wire"
 )
 

@@ -7,11 +7,11 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/controller/config"
+	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/resolution"
 	"millrace/internal/remote/trust"
-	"millrace/reconcile/coschedule"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/resolution"
-	"millrace/reconcile/taskrun"
 	"millrace/workqueue"
 )
 

@@ -1,6 +1,6 @@
 package crds
 
-import "millrace/crds/fields"
+import "millrace/internal/api/fields"
 
 // The cache and the API clients decode these kinds with DecodeJSON. It handles unknown fields as
 // the webhook does, because a stored object may have bypassed the webhook. See fields.Decode.

@@ -7,7 +7,7 @@ package crds
 // In the groups that start with "Users write", each key's comment is its entry in docs/reference/annotations.md.
 // After editing one, run make generate WHAT=annotations.
 //
-// Admission rejects a key that crds/validation/keys.go does not list. Add each key there that can be in the metadata of a run.
+// Admission rejects a key that internal/api/validation/keys.go does not list. Add each key there that can be in the metadata of a run.
 
 // KeyPrefix starts the keys of Millrace's labels and annotations.
 const KeyPrefix = "millrace.dev/"
@@ -406,7 +406,7 @@ const (
 )
 
 // AnnotationCAPublishedAt is on the webhook's Secret. It holds the time from which every caBundle has contained all of the Secret's CAs.
-// Package webhook/certificate writes and reads it.
+// Package internal/controller/webhook/certificate writes and reads it.
 const AnnotationCAPublishedAt = "millrace.dev/ca-published-at"
 
 // PrestartSharedFiles is the value of AnnotationPrestart that also prestarts the pods that change a shared volume when they start.

@@ -84,7 +84,7 @@ func BenchmarkMaskedStart(b *testing.B) {
 func sampleLog(b *testing.B, secret string) string {
 	b.Helper()
 	var text []byte
-	for _, pattern := range []string{"../docs/*/*.md", "../reconcile/*/*.go", "../go.sum"} {
+	for _, pattern := range []string{"../docs/*/*.md", "../internal/engine/*/*.go", "../go.sum"} {
 		names, err := filepath.Glob(pattern)
 		must(b, err)
 		for _, name := range names {

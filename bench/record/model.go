@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
+	"millrace/internal/api/defaulting"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/modelcluster"
 )

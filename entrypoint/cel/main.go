@@ -12,7 +12,7 @@ import (
 	"os"
 	"strings"
 
-	"millrace/crds/expression"
+	"millrace/internal/api/expression"
 )
 
 func main() {

@@ -9,7 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/reconcile/internal/rejection"
+	"millrace/internal/engine/rejection"
 )
 
 // UnlessGone returns err, or nil if err means that the object was deleted or recreated. For a

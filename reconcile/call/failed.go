@@ -8,8 +8,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/engine/rejection"
 	"millrace/reconcile"
-	"millrace/reconcile/internal/rejection"
 )
 
 // Gate is the part of *reconcile.Gate that makes a reconcile wait for its previous writes.

@@ -5,8 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/engine/rejection"
 	"millrace/reconcile"
-	"millrace/reconcile/internal/rejection"
 )
 
 // An unreachable admission webhook causes a 500. Unlike other 500s, it counts as a temporary rejection of the request.

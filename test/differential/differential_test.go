@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
-	"millrace/crds/validation"
-	"millrace/webhook"
+	"millrace/internal/api/validation"
+	"millrace/internal/controller/webhook"
 )
 
 func checkValid(t *testing.T, in Input) {

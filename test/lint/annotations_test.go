@@ -72,14 +72,14 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 	}
 }
 
-// Admission rejects a key that crds/validation/keys.go does not list, so a copy of a run with such a key could not be created.
+// Admission rejects a key that internal/api/validation/keys.go does not list, so a copy of a run with such a key could not be created.
 func TestAdmissionKnowsEveryKeyThatARunCanHave(t *testing.T) {
 	notOnRuns := []string{ // these are on pods, PVCs or Secrets, or are prefixes under another domain
 		"AnnotationCAPublishedAt", "AnnotationCacheWarnings", "AnnotationCreatedAt", "AnnotationLastRun", "AnnotationLateValues", "AnnotationMountedBy",
 		"AnnotationNoSidecars", "AnnotationPodHash", "AnnotationPodInputs", "AnnotationReleasedAt", "AnnotationUploadRecord", "LabelSlot", "LabelWaiting",
 	}
 	code := productCode(t)
-	lists := code["crds/validation/keys.go"] + code["crds/validation/controls.go"]
+	lists := code["internal/api/validation/keys.go"] + code["internal/api/validation/controls.go"]
 	for _, k := range declaredKeys(t) {
 		var want []string
 		switch {
@@ -98,7 +98,7 @@ func TestAdmissionKnowsEveryKeyThatARunCanHave(t *testing.T) {
 			}
 		}
 		if (got != "" || want != nil) && !slices.Contains(want, got) {
-			t.Errorf("crds/validation lists %s in %q, want one of %q; if no run can have the key, add it to notOnRuns", k.constant, got, want)
+			t.Errorf("internal/api/validation lists %s in %q, want one of %q; if no run can have the key, add it to notOnRuns", k.constant, got, want)
 		}
 	}
 }

@@ -31,11 +31,11 @@ func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	}
 }
 
-const featureList = "millrace/reconcile/internal/features"
+const featureList = "millrace/internal/engine/features"
 
 // The core must work without any feature, and each feature without the others.
 func TestOnlyTheListImportsAFeature(t *testing.T) {
-	core := regexp.MustCompile(`^millrace/reconcile/internal/(taskrun|pipelinerun)(/|$)`)
+	core := regexp.MustCompile(`^millrace/internal/engine/(taskrun|pipelinerun)(/|$)`)
 	releasedFeature := regexp.MustCompile(`^millrace/reconcile/(concurrency|prestart|rerun)$`)
 	listed := 0
 	for _, p := range packages(t) {
@@ -55,7 +55,7 @@ func TestOnlyTheListImportsAFeature(t *testing.T) {
 
 // An API call needs a context, so a feature's other files hold pure decisions.
 func TestFeaturesCallTheAPIServerOnlyInFilesNamedAPI(t *testing.T) {
-	inFeature, checked := regexp.MustCompile(`^reconcile/internal/features/\w+/\w+\.go$`), 0
+	inFeature, checked := regexp.MustCompile(`^internal/engine/features/\w+/\w+\.go$`), 0
 	for name, text := range productCode(t) {
 		if !inFeature.MatchString(name) || strings.HasSuffix(name, "api.go") {
 			continue

@@ -96,7 +96,7 @@ func readGoldenCase(name string) (text []byte, err error) {
 	if filepath.Ext(name) == ".txt" {
 		return os.ReadFile(filepath.Join("../..", name))
 	}
-	for _, dir := range []string{"reconcile/internal/taskrun/testdata/stories", "reconcile/internal/pipelinerun/testdata/plans"} {
+	for _, dir := range []string{"internal/engine/taskrun/testdata/stories", "internal/engine/pipelinerun/testdata/plans"} {
 		in, errIn := os.ReadFile(filepath.Join("../..", dir, name+".yaml"))
 		out, errOut := os.ReadFile(filepath.Join("../..", dir, name+".golden"))
 		if err = errors.Join(errIn, errOut); err == nil {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/reconcile/coschedule"
+	"millrace/internal/engine/coschedule"
 	"millrace/test/util/audit"
 )
 

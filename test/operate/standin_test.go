@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/coschedule"
+	"millrace/internal/engine/coschedule"
 	"millrace/test/util/testcluster"
 )
 

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"millrace/webhook"
+	"millrace/internal/controller/webhook"
 )
 
 // admit passes a new object through Millrace's webhooks. As in an API server, generateName runs between defaulting and validation.

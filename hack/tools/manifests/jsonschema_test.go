@@ -100,7 +100,7 @@ var mistakenInputs = map[string]string{
 func TestSchemasAcceptExamplesAndTestInputs(t *testing.T) {
 	schemas, repository, count := compileSchemas(t), os.DirFS("../../.."), 0
 	rejections := map[string]string{}
-	for _, dir := range []string{"examples", "bench/record", "crds/testdata", "crds/conversion/testdata", "test"} {
+	for _, dir := range []string{"examples", "bench/record", "crds/testdata", "internal/api/conversion/testdata", "test"} {
 		err := fs.WalkDir(repository, dir, func(name string, _ fs.DirEntry, err error) error {
 			if err != nil || path.Ext(name) != ".yaml" {
 				return err

@@ -12,7 +12,7 @@ import (
 	"math"
 	"slices"
 
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 )

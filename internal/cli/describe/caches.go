@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/terminal"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/command"
-	"millrace/reconcile/rerun"
-	"millrace/reconcile/retrywait"
+	"millrace/internal/engine/features/rerun"
+	"millrace/internal/engine/retrywait"
 	"millrace/test/util/golden"
 	"millrace/test/util/require"
 )

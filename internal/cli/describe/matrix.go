@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"millrace/crds/graph"
-	"millrace/crds/reference"
+	"millrace/internal/api/graph"
+	"millrace/internal/api/reference"
 	"millrace/internal/base/pure"
 )
 

@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/graph"
+	"millrace/internal/api/graph"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/rerun"
+	"millrace/internal/engine/features/rerun"
 )
 
 // A pipeline builds the tasks of one PipelineRun.

@@ -15,8 +15,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/externalqueue"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/engine/retrywait"
 	"millrace/internal/stepusage"
-	"millrace/reconcile/retrywait"
 )
 
 // newRunTask returns a task with the outcome in a run's condition, or the state Running.

@@ -17,8 +17,8 @@ import (
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
-	"millrace/reconcile/coschedule"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/variables"
 )
 
 // This file implements millrace download, which copies files from a run that an earlier command or another tool has created.

@@ -11,10 +11,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
+	"millrace/internal/api/defaulting"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/base/cachespec"
 	"millrace/internal/base/pure"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/test/util/require"
 )
 

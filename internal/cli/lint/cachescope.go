@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
-	"millrace/crds/reference"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/reference"
 	"millrace/internal/cli/runspec"
 )
 

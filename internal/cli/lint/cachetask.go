@@ -12,8 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/crds/reference"
-	"millrace/crds/validation"
+	"millrace/internal/api/reference"
+	"millrace/internal/api/validation"
 	"millrace/internal/base/cachespec"
 )
 

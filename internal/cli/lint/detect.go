@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/crds/fields"
+	"millrace/internal/api/fields"
 )
 
 var tektonKindPattern = regexp.MustCompile(`kind["']?\s*:\s*["']?(Task|Pipeline|StepAction|CustomRun|ResolutionRequest|VerificationPolicy)`)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/crds/reference"
+	"millrace/internal/api/reference"
 	"millrace/internal/base/pac"
 )
 

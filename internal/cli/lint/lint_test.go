@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
 
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/test/util/require"
 )
 

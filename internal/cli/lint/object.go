@@ -18,9 +18,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"millrace/crds"
-	"millrace/crds/conversion"
-	crdfields "millrace/crds/fields"
-	"millrace/webhook"
+	"millrace/internal/api/conversion"
+	crdfields "millrace/internal/api/fields"
+	"millrace/internal/controller/webhook"
 )
 
 // An Object is a Tekton object in the inputs.

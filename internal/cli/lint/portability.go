@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/reference"
+	"millrace/internal/api/reference"
 )
 
 // A portabilityChecker warns about YAML that runs on Millrace, but fails or differs on Tekton with

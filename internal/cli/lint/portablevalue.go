@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/reference"
+	"millrace/internal/api/reference"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 // checkTemplateMerge warns about a step that Tekton cannot merge with the stepTemplate.

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/reference"
+	"millrace/internal/api/reference"
 )
 
 // The patterns for fields match paths without list indexes.

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/graph"
-	"millrace/crds/reference"
+	"millrace/internal/api/graph"
+	"millrace/internal/api/reference"
 )
 
 // A referenceChecker checks an object against the Tasks, Pipelines and StepActions that it names.

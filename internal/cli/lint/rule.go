@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/base/pure"
 )
 

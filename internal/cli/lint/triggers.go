@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/crds/reference"
+	"millrace/internal/api/reference"
 )
 
 const triggersGroup = "triggers.tekton.dev"

@@ -6,8 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/validation"
-	"millrace/reconcile/variables"
+	"millrace/internal/api/validation"
+	"millrace/internal/engine/variables"
 )
 
 // A use is one reference to a definition in the inputs. Its methods compare what the reference passes

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	crdfields "millrace/crds/fields"
-	"millrace/crds/reference"
+	crdfields "millrace/internal/api/fields"
+	"millrace/internal/api/reference"
 )
 
 // scanVariables records the params that the object uses, and warns about misspelt variables.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/graph"
+	"millrace/internal/api/graph"
 )
 
 // taskGraph returns the dependencies of a run's tasks. It is empty until the pipeline is resolved.

@@ -13,9 +13,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
+	"millrace/internal/api/defaulting"
 	"millrace/internal/base/pure"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 // WorkspaceSources lists the sources that -w accepts, for help and error messages.

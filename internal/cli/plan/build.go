@@ -11,12 +11,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
-	"millrace/crds/reference"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/reference"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
-	"millrace/reconcile/resolution"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/variables"
 )
 
 // This file builds the run: it binds -p and -w, omits tasks and embeds the local definitions.

@@ -11,13 +11,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
-	"millrace/crds/reference"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/reference"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 // maxEmbeddings stops Pipelines that nest each other repeatedly from growing without bound. A run

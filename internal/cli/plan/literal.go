@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 var notInParamName = regexp.MustCompile(`[^\w-]+`)

@@ -11,9 +11,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
+	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/origin"
-	"millrace/reconcile/concurrency"
-	"millrace/reconcile/coschedule"
 )
 
 // newMetadata returns the metadata of a new run. The argument written is the metadata in the user's file. newMetadata sets

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 // The kinds of a Need, besides those of definitions.

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/graph"
-	"millrace/crds/reference"
+	"millrace/internal/api/graph"
+	"millrace/internal/api/reference"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"

@@ -7,13 +7,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 	"millrace/test/util/require"
 )
 

@@ -16,7 +16,7 @@ import (
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 // This file handles the references that do not name a local definition, and the placeholders that have no value.

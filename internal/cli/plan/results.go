@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
-	"millrace/crds/reference"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/reference"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 // A resultSupplier replaces the references to omitted tasks with the values of --result.

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/crds/graph"
-	"millrace/reconcile/variables"
+	"millrace/internal/api/graph"
+	"millrace/internal/engine/variables"
 )
 
 // A sourceTask describes a task that may run, and the uploaded workspaces that it mounts. Each task of a nested pipeline has its own sourceTask.

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
-	"millrace/crds/reference"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/reference"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/variables"
 )
 
 // inlineStepActions replaces each reference to a local StepAction with an ordinary step, because a

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
-	"millrace/crds/reference"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/reference"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"

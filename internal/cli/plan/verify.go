@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/crds/reference"
+	"millrace/internal/api/reference"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"

@@ -15,10 +15,10 @@ import (
 	strictjson "sigs.k8s.io/json"
 
 	"millrace/crds"
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/engine/resolution"
 	"millrace/internal/remote/resolver/git"
-	"millrace/reconcile/resolution"
 )
 
 // A findingSubject is the Tekton object that a finding is about.

@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/cluster"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/config"
-	"millrace/reconcile/rerun"
+	"millrace/internal/engine/features/rerun"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
-	"millrace/reconcile/coschedule"
-	"millrace/reconcile/rerun"
-	"millrace/reconcile/variables"
+	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/features/rerun"
+	"millrace/internal/engine/variables"
 )
 
 func hasVariables(s string) bool { return strings.Contains(s, "$(") }

@@ -16,18 +16,18 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
+	"millrace/internal/api/defaulting"
 	"millrace/internal/base/mounted"
 	"millrace/internal/base/pac"
 	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/engine/features/rerun"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/resolution"
 	"millrace/internal/objectstate"
 	"millrace/reconcile/call"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/rerun"
-	"millrace/reconcile/resolution"
 )
 
 // A Preview lists the tasks that a rerun would reuse or run, with warnings for the user.

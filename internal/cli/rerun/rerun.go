@@ -1,5 +1,5 @@
 // Package rerun previews and creates a copy of a PipelineRun, for `millrace rerun`.
-// Package reconcile/rerun decides what the copy can reuse.
+// Package internal/engine/features/rerun decides what the copy can reuse.
 package rerun
 
 import (
@@ -15,13 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/engine/features/concurrency"
+	"millrace/internal/engine/features/rerun"
 	"millrace/internal/origin"
 	"millrace/reconcile/call"
-	"millrace/reconcile/concurrency"
-	"millrace/reconcile/rerun"
 )
 
 var rerunSuffix = regexp.MustCompile(`-r-[a-z0-9]{5}$`)

@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pure"
-	"millrace/reconcile/rerun"
+	"millrace/internal/engine/features/rerun"
 )
 
 // LabelPipelineTask is on every run that a PipelineRun created.

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"sigs.k8s.io/yaml"
 
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 	"millrace/test/util/require"
 )
 

@@ -12,7 +12,7 @@ import (
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 )
 
 // shardRangeAnnotation is the Lease annotation that holds a shard's range of namespaces.

@@ -21,7 +21,7 @@ import (
 
 	"millrace/internal/controller/guard"
 	"millrace/internal/controller/inspect"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 	"millrace/test/util/testserver"

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/engine/coschedule"
 	"millrace/reconcile/call"
-	"millrace/reconcile/coschedule"
 )
 
 const pods, claims, statefulSets = "pods", "persistentvolumeclaims", "statefulsets"

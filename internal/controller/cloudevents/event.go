@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/crds/conversion"
+	"millrace/internal/api/conversion"
 	"millrace/wire"
 )
 

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"millrace/internal/controller/config/option"
+	"millrace/internal/controller/shard"
 	"millrace/internal/controller/tracing"
-	"millrace/shard"
 )
 
 // Config holds the settings that are fixed at startup. Package settings holds Tekton's ConfigMaps.

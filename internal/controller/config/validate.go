@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/internal/controller/tracing"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/internal/network/egress"
-	"millrace/reconcile/taskrun"
 )
 
 // validate rejects settings that would fail later or silently do nothing. Errors name the flag.

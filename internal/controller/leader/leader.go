@@ -18,7 +18,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/controller/config"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 )
 
 // LeaseName names the leader Lease and labels the leader_election_master_status metric.

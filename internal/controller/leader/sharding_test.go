@@ -24,7 +24,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"millrace/internal/controller/config"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 	"millrace/test/util/race"
 )
 

@@ -29,10 +29,10 @@ import (
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/tracing"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/internal/network/egress"
 	"millrace/internal/remote/dryrun"
 	"millrace/internal/remote/resolver"
-	"millrace/reconcile/taskrun"
 	"millrace/reflector"
 )
 

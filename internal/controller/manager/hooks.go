@@ -8,9 +8,9 @@ import (
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/tracing"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/reconcile"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
 	"millrace/workqueue"
 )
 

@@ -8,9 +8,9 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/metrics"
+	"millrace/internal/controller/shard"
 	"millrace/reconcile"
 	"millrace/reflector"
-	"millrace/shard"
 	"millrace/wire"
 )
 

@@ -27,9 +27,9 @@ import (
 	"millrace/internal/controller/leader"
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
+	"millrace/internal/controller/shard"
 	"millrace/internal/controller/tracing"
 	"millrace/reconcile"
-	"millrace/shard"
 )
 
 // Host lets a simulation replace the network and randomness. The zero value uses the real ones.

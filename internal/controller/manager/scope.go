@@ -16,9 +16,9 @@ import (
 	"millrace/internal/controller/prune"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
+	"millrace/internal/controller/shard"
 	"millrace/internal/controller/tracing"
 	"millrace/reconcile"
-	"millrace/shard"
 	"millrace/transform"
 )
 

@@ -17,9 +17,9 @@ import (
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/internal/controller/settings"
+	"millrace/internal/controller/shard"
 	"millrace/reconcile"
 	"millrace/reflector"
-	"millrace/shard"
 	"millrace/test/util/require"
 	"millrace/workqueue"
 )

@@ -9,7 +9,7 @@ import (
 
 	"millrace/indexer"
 	"millrace/internal/controller/leader"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 )
 
 // shardedMode reconciles this replica's namespace range while it holds a shard Lease. It builds new

@@ -8,7 +8,7 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 	"millrace/wire"
 )
 

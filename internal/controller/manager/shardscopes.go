@@ -10,7 +10,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/controller/leader"
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 )
 
 // shardScopes starts a Scope for each namespace range of a sharded replica. If the Lease is lost, it keeps that

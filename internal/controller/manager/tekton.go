@@ -17,9 +17,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/config"
+	"millrace/internal/controller/webhook"
+	"millrace/internal/controller/webhook/certificate"
 	"millrace/reconcile/call"
-	"millrace/webhook"
-	"millrace/webhook/certificate"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/settings"
-	"millrace/reconcile/pipelinerun"
+	"millrace/internal/engine/released/pipelinerun"
 )
 
 // PipelineRuns registers Tekton's PipelineRun metrics and returns the reconciler's hooks.

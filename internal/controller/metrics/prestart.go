@@ -1,6 +1,6 @@
 package metrics
 
-import "millrace/reconcile/prestart"
+import "millrace/internal/engine/features/prestart"
 
 // Prestart registers the counter of waiting pods and returns the function that increments it.
 func (r *Registry) Prestart() func(prestart.Outcome) {

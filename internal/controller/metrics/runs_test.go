@@ -15,8 +15,8 @@ import (
 	"millrace/indexer"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/test/util/require"
 	"millrace/wire"
 )

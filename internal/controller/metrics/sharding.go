@@ -3,7 +3,7 @@ package metrics
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"millrace/shard"
+	"millrace/internal/controller/shard"
 )
 
 // Sharding returns the hooks of a sharded replica.

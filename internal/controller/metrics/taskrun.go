@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/controller/settings"
-	"millrace/reconcile/taskrun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"millrace/webhook"
+	"millrace/internal/controller/webhook"
 )
 
 // Webhook returns the hooks of the webhook server. The webhook label holds the request path.

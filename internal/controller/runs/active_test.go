@@ -9,7 +9,7 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/reconcile/pipelinerun"
+	"millrace/internal/engine/released/pipelinerun"
 	"millrace/test/util/require"
 	"millrace/wire"
 )

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"millrace/internal/controller/settings"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 )
 
 // FuzzSettings checks that no ConfigMap value puts a setting out of range, and that each reported problem names its key.

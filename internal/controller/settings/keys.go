@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
 	"millrace/internal/controller/config/option"
+	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/remote/trust"
-	"millrace/reconcile/coschedule"
-	"millrace/reconcile/taskrun"
 )
 
 // The ConfigMaps that control runs.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"millrace/internal/controller/settings"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 )
 
 // traceRecorder records the calls to a settings.Trace as lines of text.

@@ -7,11 +7,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/remote/trust"
-	"millrace/reconcile/coschedule"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
 	"millrace/transform"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"millrace/indexer"
 	"millrace/internal/base/hook"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/reconcile"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
 	"millrace/wire"
 	"millrace/workqueue"
 )

@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/released/taskrun"
 	"millrace/reconcile"
-	"millrace/reconcile/pipelinerun"
-	"millrace/reconcile/taskrun"
 	"millrace/reflector"
 	"millrace/test/util/require"
 	"millrace/test/util/tracetest"

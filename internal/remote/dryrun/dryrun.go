@@ -24,9 +24,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/crds/validation"
+	"millrace/internal/api/validation"
+	"millrace/internal/engine/resolution"
 	"millrace/reconcile/call"
-	"millrace/reconcile/resolution"
 )
 
 const (

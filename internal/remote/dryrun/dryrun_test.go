@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/rest/fake"
 
 	"millrace/crds"
-	"millrace/crds/validation"
-	"millrace/reconcile/resolution"
+	"millrace/internal/api/validation"
+	"millrace/internal/engine/resolution"
 )
 
 // A server fakes mutating admission: it returns the object with image "old" changed to "new", or the configured error.

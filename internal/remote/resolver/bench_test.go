@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 // BenchmarkCachedResolution measures what a cache hit adds to a reconcile, for a 10 kB Task.

@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"millrace/crds/fields"
+	"millrace/internal/api/fields"
 	"millrace/internal/base/yamlread"
 )
 

@@ -22,7 +22,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 // inMemory is a transport that calls a handler, so no URL in these tests reaches a network.

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"millrace/internal/engine/resolution"
 	"millrace/internal/network/egress"
-	"millrace/reconcile/resolution"
 )
 
 // A request holds the params of one remote reference, such as a taskRef, and its resolver's

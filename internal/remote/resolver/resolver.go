@@ -28,7 +28,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"millrace/crds"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 	"millrace/test/util/remotes"
 )
 

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 // settingsTTL is how long a resolver ConfigMap is cached. The seven ConfigMaps are not watched,

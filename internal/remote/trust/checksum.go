@@ -11,7 +11,7 @@ import (
 	strictjson "sigs.k8s.io/json"
 
 	"millrace/crds"
-	"millrace/crds/defaulting"
+	"millrace/internal/api/defaulting"
 )
 
 // Checksum returns Tekton's SHA-256 checksum of a Task, Pipeline or StepAction in JSON.

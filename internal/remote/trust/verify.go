@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 // NoMatchPolicy specifies what happens to a document that no policy matches.

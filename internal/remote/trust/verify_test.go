@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/reconcile/resolution"
+	"millrace/internal/engine/resolution"
 )
 
 // The documents in testdata were signed with upstream Tekton's code:

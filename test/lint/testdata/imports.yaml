@@ -10,7 +10,7 @@ informer: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflect
 predicate: [indexer, wire]
 reconcile: [internal/base/hook, internal/base/pure, workqueue]
 reflector: [internal/base/hook, test/simulation/apiserver, test/util/testserver, wire]
-shard: [fifo, reflector, wire]
+internal/controller/shard: [fifo, reflector, wire]
 transform: [wire]
 wire: [internal/base/deepcopy, internal/base/fastjson, wire/internal/compress, wire/internal/facet, wire/internal/fieldpath, wire/internal/input,
   wire/internal/jsonscan, wire/internal/metadata, wire/internal/protoscan, wire/internal/redecode]
@@ -25,17 +25,17 @@ wire/internal/redecode: [internal/base/fastjson, wire/internal/jsonscan, wire/in
 workqueue: [internal/base/hook]
 
 # API types, admission and the entrypoint.
-crds: [crds/fields, internal/base/fastjson]
-crds/conversion: [crds]
-crds/defaulting: [crds]
-crds/expression: [test/util/cputime]
-crds/fields: []
-crds/graph: [crds, crds/reference, internal/base/jsontree]
-crds/reference: [crds, test/util/cputime]
-crds/validation: [crds, crds/defaulting, crds/expression, crds/fields, crds/graph, crds/reference, internal/base/cachespec, internal/base/velero,
+crds: [internal/api/fields, internal/base/fastjson]
+internal/api/conversion: [crds]
+internal/api/defaulting: [crds]
+internal/api/expression: [test/util/cputime]
+internal/api/fields: []
+internal/api/graph: [crds, internal/api/reference, internal/base/jsontree]
+internal/api/reference: [crds, test/util/cputime]
+internal/api/validation: [crds, internal/api/defaulting, internal/api/expression, internal/api/fields, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/velero,
   internal/origin, internal/retrymemory, test/util/cputime]
 entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/secretmarks, internal/files/edits, test/util/race, test/util/require]
-entrypoint/cel: [crds/expression]
+entrypoint/cel: [internal/api/expression]
 entrypoint/local: [internal/files/uploads]
 entrypoint/mask: [internal/base/secretmarks, test/util/require]
 entrypoint/transfer: [crds, internal/base/buildtools, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins, internal/network/plainhttp,
@@ -49,9 +49,9 @@ internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/r
 internal/network/imagelookup: [internal/base/imageconfig, internal/network/egress, internal/network/registry, test/util/fixture]
 internal/network/logins: []
 internal/network/plainhttp: []
-webhook: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/fastjson, internal/base/pac, internal/base/velero,
-  reconcile/variables, test/simulation/apiserver, test/util/cputime, test/util/race, test/util/require, test/util/testserver, webhook/certificate]
-webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/controller/webhook: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/fastjson, internal/base/pac, internal/base/velero,
+  internal/engine/variables, test/simulation/apiserver, test/util/cputime, test/util/race, test/util/require, test/util/testserver, internal/controller/webhook/certificate]
+internal/controller/webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers.
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
@@ -59,145 +59,145 @@ internal/objectstate: [crds, internal/base/mounted, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/pure, test/util/require]
 internal/stepusage: [crds]
-reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile, reconcile/internal/partial, reconcile/internal/rejection]
-reconcile/concurrency: [crds, crds/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/origin, reconcile,
-  reconcile/call, reconcile/variables, wire]
-reconcile/controls: [crds]
-reconcile/coschedule: [crds, fifo, indexer, reconcile/call, reconcile/internal/placement, wire]
-reconcile/frozen: [crds]
-reconcile/internal/beside: [crds, crds/validation]
-reconcile/internal/describe: [crds]
-reconcile/internal/features: [crds, reconcile/concurrency, reconcile/internal/features/caches, reconcile/internal/features/failedlog,
-  reconcile/internal/features/failures, reconcile/internal/features/groups, reconcile/internal/features/local, reconcile/internal/features/masking,
-  reconcile/internal/features/memory, reconcile/internal/features/registryworkspaces, reconcile/internal/features/reserve, reconcile/internal/features/reuse,
-  reconcile/internal/features/restores,
-  reconcile/internal/features/takeover, reconcile/internal/features/usage, reconcile/internal/features/waiting, reconcile/internal/pipelinerun,
-  reconcile/internal/taskrun]
-reconcile/internal/features/caches: [crds, crds/validation, internal/base/buildtools, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
-  internal/origin, reconcile/call, reconcile/internal/features/masking, reconcile/internal/rejection, reconcile/internal/taskrun,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
-  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, test/util/fixture, test/util/require]
-reconcile/internal/features/failedlog: [crds, internal/base/notes, internal/base/pure, reconcile/call, reconcile/internal/taskrun,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status]
-reconcile/internal/features/failures: [crds, internal/base/notes, internal/base/pure, internal/base/secretmarks, reconcile/internal/pipelinerun,
-  reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
-  reconcile/internal/pipelinerun/runinfo, reconcile/internal/taskrun, reconcile/internal/taskrun/plan]
-reconcile/internal/features/groups: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, reconcile/concurrency,
-  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
-  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/taskrun,
-  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
-  reconcile/variables]
-reconcile/internal/features/local: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/files/edits,
-  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun,
-  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/resolution]
-reconcile/internal/features/masking: [crds, crds/graph, crds/validation, internal/base/notes, internal/base/pure, internal/base/secretmarks,
-  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, test/util/fixture,
+reconcile/call: [crds, internal/base/fastjson, internal/base/pure, reconcile, internal/engine/partial, internal/engine/rejection]
+internal/engine/features/concurrency: [crds, internal/api/validation, fifo, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/origin, reconcile,
+  reconcile/call, internal/engine/variables, wire]
+internal/engine/controls: [crds]
+internal/engine/coschedule: [crds, fifo, indexer, reconcile/call, internal/engine/placement, wire]
+internal/engine/frozen: [crds]
+internal/engine/beside: [crds, internal/api/validation]
+internal/engine/describe: [crds]
+internal/engine/features: [crds, internal/engine/features/concurrency, internal/engine/features/caches, internal/engine/features/failedlog,
+  internal/engine/features/failures, internal/engine/features/groups, internal/engine/features/local, internal/engine/features/masking,
+  internal/engine/features/memory, internal/engine/features/registryworkspaces, internal/engine/features/reserve, internal/engine/features/reuse,
+  internal/engine/features/restores,
+  internal/engine/features/takeover, internal/engine/features/usage, internal/engine/features/waiting, internal/engine/pipelinerun,
+  internal/engine/taskrun]
+internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/notes, internal/base/pure, internal/buildcache,
+  internal/origin, reconcile/call, internal/engine/features/masking, internal/engine/rejection, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, test/util/fixture, test/util/require]
+internal/engine/features/failedlog: [crds, internal/base/notes, internal/base/pure, reconcile/call, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/status]
+internal/engine/features/failures: [crds, internal/base/notes, internal/base/pure, internal/base/secretmarks, internal/engine/pipelinerun,
+  internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/taskrun, internal/engine/taskrun/plan]
+internal/engine/features/groups: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/engine/features/concurrency,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/taskrun,
+  internal/engine/taskrun/failure, internal/engine/taskrun/plan, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/variables]
+internal/engine/features/local: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/files/edits,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/taskrun,
+  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/resolution]
+internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/notes, internal/base/pure, internal/base/secretmarks,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/runstatus, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status, test/util/fixture,
   test/util/require]
-reconcile/internal/features/memory: [crds, internal/retrymemory, reconcile/internal/features/reserve, reconcile/internal/taskrun,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
-  reconcile/internal/taskrun/taskspec, test/util/fixture]
-reconcile/internal/features/registryworkspaces: [crds, crds/reference, crds/validation, internal/base/notes, internal/base/pure, reconcile/controls,
-  reconcile/internal/legacy, reconcile/internal/lostfiles, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children,
-  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
-  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/taskrun, reconcile/internal/taskrun/failure,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
-  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/transfer, reconcile/internal/taskrun/workspace, reconcile/rerun, test/util/fixture]
-reconcile/internal/features/reserve: [crds, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod,
-  reconcile/internal/taskrun/taskspec, test/util/fixture]
-reconcile/internal/features/restores: [crds, internal/base/velero, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure,
-  reconcile/internal/pipelinerun/planner, reconcile/internal/taskrun, reconcile/internal/taskrun/failure, reconcile/internal/taskrun/plan]
-reconcile/internal/features/reuse: [crds, crds/reference, crds/validation, internal/base/notes, internal/base/pac, internal/base/pure, internal/objectstate,
-  internal/origin, reconcile/call, reconcile/concurrency, reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/check,
-  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner,
-  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/placement,
-  reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod,
-  reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec, reconcile/rerun, reconcile/resolution]
-reconcile/internal/features/takeover: [crds, internal/base/notes, internal/base/pure, reconcile/internal/beside, reconcile/internal/legacy,
-  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo,
-  reconcile/internal/placement, reconcile/internal/taskrun, reconcile/internal/taskrun/plan, reconcile/internal/taskrun/status,
-  reconcile/internal/taskrun/taskspec]
-reconcile/internal/features/usage: [crds, internal/base/pure, internal/stepusage, reconcile/internal/taskrun, reconcile/internal/taskrun/layout,
-  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status]
-reconcile/internal/features/waiting: [crds, crds/reference, crds/validation, internal/base/kubeletvars, internal/base/notes, reconcile/call,
-  reconcile/internal/pipelinerun, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
-  reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/taskrun, reconcile/internal/taskrun/layout,
-  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec, reconcile/prestart,
-  reconcile/variables, test/util/fixture]
-reconcile/internal/legacy: [crds, crds/graph, reconcile/internal/pipelinerun/expand, reconcile/internal/taskrun/layout, reconcile/variables]
-reconcile/internal/lostfiles: [crds, reconcile/internal/legacy]
-reconcile/internal/namespacedefaults: [crds, crds/validation]
-reconcile/internal/partial: []
-reconcile/internal/pipelinerun: [crds, crds/defaulting, crds/validation, fifo, indexer, internal/base/notes, internal/base/pac, internal/base/pure, reconcile,
-  reconcile/call, reconcile/concurrency, reconcile/controls, reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/partial,
-  reconcile/internal/pipelinerun/check, reconcile/internal/pipelinerun/children, reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand,
-  reconcile/internal/pipelinerun/planner, reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/runstatus, reconcile/internal/placement,
-  reconcile/internal/shell, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/status, reconcile/prestart, reconcile/resolution, reconcile/variables,
+internal/engine/features/memory: [crds, internal/retrymemory, internal/engine/features/reserve, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, test/util/fixture]
+internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/notes, internal/base/pure, internal/engine/controls,
+  internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun, internal/engine/pipelinerun/children,
+  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/taskrun, internal/engine/taskrun/failure,
+  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/features/rerun, test/util/fixture]
+internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod,
+  internal/engine/taskrun/taskspec, test/util/fixture]
+internal/engine/features/restores: [crds, internal/base/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,
+  internal/engine/pipelinerun/planner, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/plan]
+internal/engine/features/reuse: [crds, internal/api/reference, internal/api/validation, internal/base/notes, internal/base/pac, internal/base/pure, internal/objectstate,
+  internal/origin, reconcile/call, internal/engine/features/concurrency, internal/engine/pipelinerun, internal/engine/pipelinerun/check,
+  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/placement,
+  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod,
+  internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/features/rerun, internal/engine/resolution]
+internal/engine/features/takeover: [crds, internal/base/notes, internal/base/pure, internal/engine/beside, internal/engine/legacy,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo,
+  internal/engine/placement, internal/engine/taskrun, internal/engine/taskrun/plan, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec]
+internal/engine/features/usage: [crds, internal/base/pure, internal/stepusage, internal/engine/taskrun, internal/engine/taskrun/layout,
+  internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status]
+internal/engine/features/waiting: [crds, internal/api/reference, internal/api/validation, internal/base/kubeletvars, internal/base/notes, reconcile/call,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
+  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/taskrun, internal/engine/taskrun/layout,
+  internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/features/prestart,
+  internal/engine/variables, test/util/fixture]
+internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/engine/taskrun/layout, internal/engine/variables]
+internal/engine/lostfiles: [crds, internal/engine/legacy]
+internal/engine/namespacedefaults: [crds, internal/api/validation]
+internal/engine/partial: []
+internal/engine/pipelinerun: [crds, internal/api/defaulting, internal/api/validation, fifo, indexer, internal/base/notes, internal/base/pac, internal/base/pure, reconcile,
+  reconcile/call, internal/engine/features/concurrency, internal/engine/controls, internal/engine/beside, internal/engine/namespacedefaults, internal/engine/partial,
+  internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
+  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/placement,
+  internal/engine/shell, internal/engine/taskrun/layout, internal/engine/taskrun/status, internal/engine/features/prestart, internal/engine/resolution, internal/engine/variables,
   test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
-reconcile/internal/pipelinerun/check: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure,
-  reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo,
-  reconcile/internal/pipelinerun/scope, reconcile/resolution, reconcile/variables]
-reconcile/internal/pipelinerun/children: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/notes, internal/base/pac, internal/origin,
-  reconcile/controls, reconcile/internal/legacy, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/matrix,
-  reconcile/internal/pipelinerun/runinfo, reconcile/internal/pipelinerun/scope, reconcile/internal/placement, reconcile/resolution, reconcile/variables]
-reconcile/internal/pipelinerun/dag: [crds, crds/expression, crds/graph, crds/reference, internal/base/notes, reconcile/controls, reconcile/internal/legacy,
-  reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo,
-  reconcile/internal/pipelinerun/scope, reconcile/variables]
-reconcile/internal/pipelinerun/expand: [crds, crds/reference, reconcile/variables]
-reconcile/internal/pipelinerun/failure: [crds]
-reconcile/internal/pipelinerun/matrix: [crds, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/variables]
-reconcile/internal/pipelinerun/planner: [crds, crds/defaulting, internal/base/notes, internal/base/pure, internal/origin, reconcile/controls, reconcile/frozen,
-  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/pipelinerun/check, reconcile/internal/pipelinerun/children,
-  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/runinfo,
-  reconcile/internal/pipelinerun/runstatus, reconcile/internal/pipelinerun/scope, reconcile/internal/placement, reconcile/internal/rejection,
-  reconcile/resolution, reconcile/variables]
-reconcile/internal/pipelinerun/runinfo: [crds, internal/base/pure, reconcile/frozen, reconcile/internal/legacy, reconcile/internal/pipelinerun/expand,
-  reconcile/resolution, reconcile/variables]
-reconcile/internal/pipelinerun/runstatus: [crds, crds/reference, internal/base/pure, internal/origin, reconcile/internal/describe,
-  reconcile/internal/pipelinerun/dag, reconcile/internal/pipelinerun/expand, reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/runinfo,
-  reconcile/variables]
-reconcile/internal/pipelinerun/scope: [crds, crds/graph, crds/reference, reconcile/internal/legacy, reconcile/internal/pipelinerun/expand,
-  reconcile/internal/pipelinerun/failure, reconcile/internal/pipelinerun/matrix, reconcile/internal/pipelinerun/runinfo, reconcile/variables]
-reconcile/internal/pipelinerun_test: [reconcile/internal/features]
-reconcile/internal/placement: [crds, crds/defaulting]
-reconcile/internal/rejection: []
-reconcile/internal/shell: [crds, internal/base/secretmarks, reconcile, reconcile/call, reconcile/internal/beside]
-reconcile/internal/taskrun: [crds, crds/defaulting, crds/validation, indexer, internal/base/imageconfig, internal/base/mounted, internal/base/notes,
-  internal/base/pure, internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, reconcile/concurrency, reconcile/coschedule,
-  reconcile/internal/beside, reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/shell, reconcile/internal/taskrun/layout,
-  reconcile/internal/taskrun/plan, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status, reconcile/internal/taskrun/taskspec,
-  reconcile/internal/taskrun/workspace, reconcile/prestart, reconcile/resolution, reconcile/retrywait, reconcile/variables, test/util/fixture, test/util/golden,
+internal/engine/pipelinerun/check: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/pure,
+  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo,
+  internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables]
+internal/engine/pipelinerun/children: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/notes, internal/base/pac, internal/origin,
+  internal/engine/controls, internal/engine/legacy, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/matrix,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/variables]
+internal/engine/pipelinerun/dag: [crds, internal/api/expression, internal/api/graph, internal/api/reference, internal/base/notes, internal/engine/controls, internal/engine/legacy,
+  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo,
+  internal/engine/pipelinerun/scope, internal/engine/variables]
+internal/engine/pipelinerun/expand: [crds, internal/api/reference, internal/engine/variables]
+internal/engine/pipelinerun/failure: [crds]
+internal/engine/pipelinerun/matrix: [crds, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/variables]
+internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/base/notes, internal/base/pure, internal/origin, internal/engine/controls, internal/engine/frozen,
+  internal/engine/describe, internal/engine/namespacedefaults, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
+  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo,
+  internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rejection,
+  internal/engine/resolution, internal/engine/variables]
+internal/engine/pipelinerun/runinfo: [crds, internal/base/pure, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
+  internal/engine/resolution, internal/engine/variables]
+internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/base/pure, internal/origin, internal/engine/describe,
+  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo,
+  internal/engine/variables]
+internal/engine/pipelinerun/scope: [crds, internal/api/graph, internal/api/reference, internal/engine/legacy, internal/engine/pipelinerun/expand,
+  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo, internal/engine/variables]
+internal/engine/pipelinerun_test: [internal/engine/features]
+internal/engine/placement: [crds, internal/api/defaulting]
+internal/engine/rejection: []
+internal/engine/shell: [crds, internal/base/secretmarks, reconcile, reconcile/call, internal/engine/beside]
+internal/engine/taskrun: [crds, internal/api/defaulting, internal/api/validation, indexer, internal/base/imageconfig, internal/base/mounted, internal/base/notes,
+  internal/base/pure, internal/network/imagelookup, internal/network/registry, reconcile, reconcile/call, internal/engine/features/concurrency, internal/engine/coschedule,
+  internal/engine/beside, internal/engine/namespacedefaults, internal/engine/placement, internal/engine/shell, internal/engine/taskrun/layout,
+  internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/workspace, internal/engine/features/prestart, internal/engine/resolution, internal/engine/retrywait, internal/engine/variables, test/util/fixture, test/util/golden,
   test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
-reconcile/internal/taskrun/failure: [crds]
-reconcile/internal/taskrun/layout: [crds, internal/base/pure]
-reconcile/internal/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/retrymemory, reconcile, reconcile/controls, reconcile/frozen,
-  reconcile/internal/describe, reconcile/internal/namespacedefaults, reconcile/internal/placement, reconcile/internal/rejection,
-  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod, reconcile/internal/taskrun/status,
-  reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/retrywait, reconcile/variables]
-reconcile/internal/taskrun/pod: [crds, crds/defaulting, crds/reference, crds/validation, internal/base/imageconfig, internal/base/kubeletvars,
-  internal/base/mounted, internal/base/notes, internal/base/pure, reconcile/internal/legacy, reconcile/internal/taskrun/failure,
-  reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables,
+internal/engine/taskrun/failure: [crds]
+internal/engine/taskrun/layout: [crds, internal/base/pure]
+internal/engine/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/retrymemory, reconcile, internal/engine/controls, internal/engine/frozen,
+  internal/engine/describe, internal/engine/namespacedefaults, internal/engine/placement, internal/engine/rejection,
+  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/resolution, internal/engine/retrywait, internal/engine/variables]
+internal/engine/taskrun/pod: [crds, internal/api/defaulting, internal/api/reference, internal/api/validation, internal/base/imageconfig, internal/base/kubeletvars,
+  internal/base/mounted, internal/base/notes, internal/base/pure, internal/engine/legacy, internal/engine/taskrun/failure,
+  internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/resolution, internal/engine/variables,
   test/util/cputime, test/util/fixture]
-reconcile/internal/taskrun/status: [crds, internal/base/logcipher, internal/base/pure, reconcile/controls, reconcile/internal/describe,
-  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/taskspec, test/util/fixture]
-reconcile/internal/taskrun/taskspec: [crds, crds/defaulting, crds/expression, crds/reference, crds/validation, internal/base/pure,
-  reconcile/internal/taskrun/failure, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/workspace, reconcile/resolution, reconcile/variables,
+internal/engine/taskrun/status: [crds, internal/base/logcipher, internal/base/pure, internal/engine/controls, internal/engine/describe,
+  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, test/util/fixture]
+internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/pure,
+  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/workspace, internal/engine/resolution, internal/engine/variables,
   test/util/cputime, test/util/fixture]
-reconcile/internal/taskrun/transfer: [crds, internal/network/plainhttp, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/pod, test/util/fixture]
-reconcile/internal/taskrun/workspace: [crds, crds/validation, reconcile/internal/taskrun/layout, reconcile/variables]
-reconcile/internal/taskrun_test: [reconcile/internal/features]
-reconcile/pipelinerun: [crds, indexer, reconcile, reconcile/call, reconcile/concurrency, reconcile/internal/features, reconcile/internal/pipelinerun,
-  reconcile/internal/pipelinerun/planner, reconcile/prestart, reconcile/resolution, test/simulation/apiserver, test/util/require, test/util/testserver, wire]
-reconcile/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/base/secretmarks, internal/objectstate, reconcile,
-  reconcile/call, reconcile/coschedule, reconcile/internal/taskrun/pod, test/util/reconciletest, wire, workqueue]
-reconcile/rerun: [crds, crds/defaulting, crds/graph, crds/reference, internal/base/mounted, internal/base/pac, internal/base/pure, internal/base/velero,
-  reconcile/internal/lostfiles, reconcile/internal/pipelinerun/runinfo, reconcile/variables, test/util/require]
-reconcile/resolution: [crds, crds/conversion, crds/defaulting, crds/fields, crds/validation, internal/base/velero, internal/base/yamlread, internal/origin,
-  reconcile/variables]
-reconcile/retrywait: [crds, internal/base/pure]
-reconcile/taskrun: [crds, internal/base/imageconfig, internal/network/imagelookup, reconcile, reconcile/call, reconcile/concurrency,
-  reconcile/internal/features, reconcile/internal/taskrun, reconcile/internal/taskrun/layout, reconcile/internal/taskrun/plan, reconcile/resolution]
-reconcile/variables: [crds, crds/defaulting, crds/expression, crds/reference, internal/base/jsontree, test/util/cputime]
+internal/engine/taskrun/transfer: [crds, internal/network/plainhttp, internal/engine/taskrun/layout, internal/engine/taskrun/pod, test/util/fixture]
+internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
+internal/engine/taskrun_test: [internal/engine/features]
+internal/engine/released/pipelinerun: [crds, indexer, reconcile, reconcile/call, internal/engine/features/concurrency, internal/engine/features, internal/engine/pipelinerun,
+  internal/engine/pipelinerun/planner, internal/engine/features/prestart, internal/engine/resolution, test/simulation/apiserver, test/util/require, test/util/testserver, wire]
+internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/base/secretmarks, internal/objectstate, reconcile,
+  reconcile/call, internal/engine/coschedule, internal/engine/taskrun/pod, test/util/reconciletest, wire, workqueue]
+internal/engine/features/rerun: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/mounted, internal/base/pac, internal/base/pure, internal/base/velero,
+  internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables, test/util/require]
+internal/engine/resolution: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/velero, internal/base/yamlread, internal/origin,
+  internal/engine/variables]
+internal/engine/retrywait: [crds, internal/base/pure]
+internal/engine/released/taskrun: [crds, internal/base/imageconfig, internal/network/imagelookup, reconcile, reconcile/call, internal/engine/features/concurrency,
+  internal/engine/features, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/resolution]
+internal/engine/variables: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/base/jsontree, test/util/cputime]
 
 # Test support.
 test/util/audit: []
@@ -206,7 +206,7 @@ test/util/cgroup: []
 test/util/cputime: []
 test/util/filetest: []
 test/faultproxy: []
-test/util/fixture: [crds, reconcile/variables]
+test/util/fixture: [crds, internal/engine/variables]
 test/util/golden: []
 test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]
 test/util/race: []
@@ -243,7 +243,7 @@ internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/caches: [crds, internal/base/buildtools, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/terminal,
-  internal/controller/config/option, reconcile/call, reconcile/resolution]
+  internal/controller/config/option, reconcile/call, internal/engine/resolution]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,
   internal/controller/config/option, internal/controller/manager, internal/controller/settings, internal/remote/resolver]
@@ -270,42 +270,42 @@ internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli
 internal/cli/command: [internal/cli/lint, internal/cli/terminal]
 internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
-internal/cli/definitions: [crds, crds/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
-internal/cli/describe: [crds, crds/graph, crds/reference, crds/validation, internal/base/cachespec, internal/base/externalqueue, internal/base/pure,
+internal/cli/definitions: [crds, internal/api/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
+internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec, internal/base/externalqueue, internal/base/pure,
   internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal,
-  internal/cli/usage, internal/retrymemory, internal/stepusage, reconcile/rerun, reconcile/retrywait, test/simulation/apiserver, test/util/golden,
+  internal/cli/usage, internal/retrymemory, internal/stepusage, internal/engine/features/rerun, internal/engine/retrywait, test/simulation/apiserver, test/util/golden,
   test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
-  internal/cli/worktree, internal/files/uploads, reconcile/call, reconcile/coschedule, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/execute: [crds, crds/defaulting, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command,
+  internal/cli/worktree, internal/files/uploads, reconcile/call, internal/engine/coschedule, internal/engine/variables, test/util/filetest, test/util/require]
+internal/cli/execute: [crds, internal/api/defaulting, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command,
   internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod,
   internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets,
   internal/cli/upload, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest,
   test/util/require, test/util/testserver]
 internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
-internal/cli/helperpod: [crds, crds/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
-  reconcile/call, reconcile/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/lint: [crds, crds/conversion, crds/defaulting, crds/fields, crds/graph, crds/reference, crds/validation, internal/base/cachespec,
-  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/remote/resolver, reconcile/variables,
-  test/util/cputime, test/util/require, webhook]
+internal/cli/helperpod: [crds, internal/api/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
+  reconcile/call, internal/engine/variables, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec,
+  internal/base/pac, internal/base/pure, internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/remote/resolver, internal/engine/variables,
+  test/util/cputime, test/util/require, internal/controller/webhook]
 internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
-internal/cli/logs: [crds, crds/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
-  internal/cli/terminal, reconcile/call, reconcile/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/plan: [crds, crds/defaulting, crds/graph, crds/reference, crds/validation, internal/base/pure, internal/cli/command, internal/cli/definitions,
-  internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, reconcile/concurrency,
-  reconcile/coschedule, reconcile/resolution, reconcile/variables, test/util/filetest, test/util/require]
-internal/cli/preflight: [crds, crds/validation, internal/base/pure, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
+internal/cli/logs: [crds, internal/api/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
+  internal/cli/terminal, reconcile/call, internal/engine/retrywait, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/pure, internal/cli/command, internal/cli/definitions,
+  internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/files/uploads, internal/origin, internal/engine/features/concurrency,
+  internal/engine/coschedule, internal/engine/resolution, internal/engine/variables, test/util/filetest, test/util/require]
+internal/cli/preflight: [crds, internal/api/validation, internal/base/pure, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/remote/resolver, internal/remote/resolver/git,
-  reconcile/rerun, reconcile/resolution, test/util/golden, test/util/require, test/util/testserver]
+  internal/engine/features/rerun, internal/engine/resolution, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
-internal/cli/rerun: [crds, crds/defaulting, crds/validation, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster,
-  internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, reconcile/concurrency,
-  reconcile/coschedule, reconcile/pipelinerun, reconcile/rerun, reconcile/resolution, reconcile/variables, test/util/reconciletest, test/util/require,
+internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster,
+  internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/objectstate, internal/origin, reconcile/call, internal/engine/features/concurrency,
+  internal/engine/coschedule, internal/engine/released/pipelinerun, internal/engine/features/rerun, internal/engine/resolution, internal/engine/variables, test/util/reconciletest, test/util/require,
   test/util/testserver]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec,
   internal/cli/settings, internal/controller/config/option]
-internal/cli/runspec: [crds, internal/base/pure, reconcile/rerun]
+internal/cli/runspec: [crds, internal/base/pure, internal/engine/features/rerun]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
@@ -315,15 +315,15 @@ internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/c
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call,
   test/util/require]
 internal/cli/usage: [crds, internal/base/pure, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
-internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, shard, test/simulation/apiserver,
+internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard, test/simulation/apiserver,
   test/util/require, test/util/testserver, workqueue]
 internal/cli/worktree: [crds, internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
   test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/tracing,
-  internal/network/egress, reconcile/taskrun, shard, test/util/golden, test/util/released, test/util/require]
+  internal/network/egress, internal/engine/released/taskrun, internal/controller/shard, test/util/golden, test/util/released, test/util/require]
 internal/controller/config/option: []
 internal/base/deepcopy: [crds]
-internal/remote/dryrun: [crds, crds/validation, reconcile/call, reconcile/resolution]
+internal/remote/dryrun: [crds, internal/api/validation, reconcile/call, internal/engine/resolution]
 internal/network/egress: [internal/network/plainhttp]
 internal/base/externalqueue: []
 internal/base/fastjson: []
@@ -332,16 +332,16 @@ internal/base/hook: []
 internal/base/imageconfig: []
 internal/base/jsontree: [crds, test/util/require]
 internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, test/util/require, wire, workqueue]
-internal/controller/leader: [internal/controller/config, reconcile, shard, test/simulation/apiserver, test/util/race, test/util/require, test/util/testserver]
-internal/controller/manager: [crds, crds/defaulting, crds/validation, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/config,
+internal/controller/leader: [internal/controller/config, reconcile, internal/controller/shard, test/simulation/apiserver, test/util/race, test/util/require, test/util/testserver]
+internal/controller/manager: [crds, internal/api/defaulting, internal/api/validation, fifo, handler, indexer, internal/controller/cloudevents, internal/controller/config,
   internal/controller/events, internal/controller/guard, internal/controller/inspect, internal/controller/leader, internal/controller/metrics,
   internal/controller/prune, internal/controller/runs, internal/controller/settings, internal/controller/tracing, internal/network/egress,
-  internal/network/plainhttp, internal/network/registry, internal/remote/dryrun, internal/remote/resolver, reconcile, reconcile/call, reconcile/pipelinerun,
-  reconcile/resolution, reconcile/taskrun, reflector, shard, test/util/require, transform, webhook, webhook/certificate, wire, workqueue]
+  internal/network/plainhttp, internal/network/registry, internal/remote/dryrun, internal/remote/resolver, reconcile, reconcile/call, internal/engine/released/pipelinerun,
+  internal/engine/resolution, internal/engine/released/taskrun, reflector, internal/controller/shard, test/util/require, transform, internal/controller/webhook, internal/controller/webhook/certificate, wire, workqueue]
 internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
-  internal/controller/runs, internal/controller/settings, internal/controller/tracing, reconcile, reconcile/pipelinerun, reconcile/prestart,
-  reconcile/taskrun, reflector, shard, test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, webhook, wire,
+  internal/controller/runs, internal/controller/settings, internal/controller/tracing, reconcile, internal/engine/released/pipelinerun, internal/engine/features/prestart,
+  internal/engine/released/taskrun, reflector, internal/controller/shard, test/util/golden, test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, internal/controller/webhook, wire,
   workqueue]
 internal/base/kubeletvars: []
 internal/base/notes: []
@@ -352,20 +352,20 @@ internal/base/velero: []
 internal/base/mounted: [test/util/require]
 internal/base/pure: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp, test/util/require]
-internal/remote/resolver: [crds, crds/fields, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git,
-  reconcile/resolution, test/util/remotes]
+internal/remote/resolver: [crds, internal/api/fields, internal/base/yamlread, internal/network/egress, internal/network/registry, internal/remote/resolver/git,
+  internal/engine/resolution, test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
-internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, reconcile/pipelinerun,
+internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/engine/released/pipelinerun,
   test/util/require, wire, workqueue]
-internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, reconcile/coschedule, wire, workqueue]
-internal/controller/cloudevents: [crds, crds/conversion, indexer, reconcile/call, wire]
+internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, reconcile, reconcile/call, internal/engine/coschedule, wire, workqueue]
+internal/controller/cloudevents: [crds, internal/api/conversion, indexer, reconcile/call, wire]
 internal/controller/prune: [crds, fifo, indexer, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver,
   test/util/released, test/util/require, test/util/testserver, wire]
-internal/controller/settings: [crds, crds/validation, internal/base/yamlread, internal/controller/config/option, internal/network/plainhttp,
-  internal/remote/trust, reconcile/coschedule, reconcile/pipelinerun, reconcile/taskrun, transform]
-internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, reconcile, reconcile/pipelinerun, reconcile/taskrun, reflector,
+internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/network/plainhttp,
+  internal/remote/trust, internal/engine/coschedule, internal/engine/released/pipelinerun, internal/engine/released/taskrun, transform]
+internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, reconcile, internal/engine/released/pipelinerun, internal/engine/released/taskrun, reflector,
   test/util/require, test/util/tracetest, wire, workqueue]
-internal/remote/trust: [crds, crds/defaulting, reconcile/resolution]
+internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
 internal/base/yamlread: [test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
@@ -400,11 +400,11 @@ test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, tes
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
   test/util/testserver, transform, wire, workqueue]
 test/lint: [crds, test/util/released]
-test/operate: [crds, reconcile/coschedule, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
+test/operate: [crds, internal/engine/coschedule, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
-test/parity: [crds, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/testcluster, webhook]
+test/parity: [crds, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/testcluster, internal/controller/webhook]
 test/publish: []
 test/pullrequests: [test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
-test/differential: [crds/validation, webhook]
+test/differential: [internal/api/validation, internal/controller/webhook]

@@ -41,7 +41,7 @@ func cleanupMutations() []Mutation {
 		retentionMutation("prune-data-key", "cleanup ignores a misspelled ConfigMap key", "if other != key &&", "if !%s && other != key &&"),
 		{
 			Name: "pins-deleted-in-use", Description: "shared pins are deleted with their first run", CaughtBy: "I32",
-			Dir: "reconcile/resolution", Plans: workloadOnly("shared pins"),
+			Dir: "internal/engine/resolution", Plans: workloadOnly("shared pins"),
 			Old: "run.Controller, run.BlockOwnerDeletion = nil, nil",
 			New: "run.Controller, run.BlockOwnerDeletion = nil, nil; if mutated(\"pins-deleted-in-use\") { return true }",
 		},

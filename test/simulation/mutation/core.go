@@ -22,7 +22,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "already-exists-fatal", Description: "AlreadyExists for its own TaskRun fails the PipelineRun", CaughtBy: "I16",
-			Dir: "reconcile/internal/pipelinerun", Plans: staleRestarts("pipeline: cancel", "taskruns", 6),
+			Dir: "internal/engine/pipelinerun", Plans: staleRestarts("pipeline: cancel", "taskruns", 6),
 			Old: `	case apierrors.IsAlreadyExists(err):
 		return true, p.adoptExistingChild(ctx, c, err)
 `,
@@ -35,7 +35,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "adopt-by-name", Description: "a run adopts a pod by the owner's name and ignores the owner's UID", CaughtBy: "I1",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("run made again under its name"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("run made again under its name"),
 			Old: `	case controller != nil && controller.UID == run.UID:
 `,
 			New: `	case controller != nil && (controller.UID == run.UID || mutated("adopt-by-name") && controller.Name == run.Name):
@@ -75,7 +75,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "restless-start", Description: "every reconcile of a run with a pod resets startTime", CaughtBy: "I4",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
 			Old: `		runStatus.StartTime = pl.Clock.podCreationTime(pl.Pod)
 	}
 `,
@@ -164,7 +164,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "delete-whoever", Description: "a pod is deleted without a UID precondition", CaughtBy: "I8",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("cancel"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("cancel"),
 			Old: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
 `,
 			New: `	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
@@ -187,7 +187,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "random-pod-name", Description: "a pod's name gets a different suffix on each create", CaughtBy: "I1",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("one step"),
 			Old: `	created, err := p.submitPod(ctx, pod)
 `,
 			New: `	if n := mutationCount(); mutated("random-pod-name") && n < 10 {
@@ -198,7 +198,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "pod-of-nobody", Description: "a pod has no owner reference", CaughtBy: "I3",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("one step"),
 			Old: `		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)},
 `,
 			New: `		OwnerReferences: []metav1.OwnerReference{layout.Owner(b.Run)}[:map[bool]int{false: 1}[mutated("pod-of-nobody")]],
@@ -206,7 +206,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "unwitnessed", Description: "the controller forgets that a deleted pod had started", CaughtBy: "I3",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("pod goes while its run cannot be written"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("pod goes while its run cannot be written"),
 			Old: `	p.StartObserved = slices.Contains(a.startedAttempts, attempt)
 `,
 			New: `	p.StartObserved = slices.Contains(a.startedAttempts, attempt) && !mutated("unwitnessed")
@@ -214,7 +214,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "shard-forgets-start", Description: "a shard keeps no record of a pod's start in its own namespace", CaughtBy: "I3",
-			Dir: "reconcile/internal/taskrun", Plans: []simulation.Plan{{Seed: seed, Workload: "pod goes while its run cannot be written", Sharded: true}},
+			Dir: "internal/engine/taskrun", Plans: []simulation.Plan{{Seed: seed, Workload: "pod goes while its run cannot be written", Sharded: true}},
 			Old: `	if !slices.Contains(a.startedAttempts, attempt) {
 `,
 			New: `	if !slices.Contains(a.startedAttempts, attempt) && !mutated("shard-forgets-start") {
@@ -222,7 +222,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "shard-forgets-child", Description: "a shard keeps no record of a deleted child run in its own namespace", CaughtBy: "I3",
-			Dir: "reconcile/internal/pipelinerun", Plans: []simulation.Plan{{Seed: seed, Workload: "only a watch shows a child", Sharded: true}},
+			Dir: "internal/engine/pipelinerun", Plans: []simulation.Plan{{Seed: seed, Workload: "only a watch shows a child", Sharded: true}},
 			Old: `		if !c.createConfirmed || p.hasChild(c.ID()) {
 `,
 			New: `		if !c.createConfirmed || p.hasChild(c.ID()) || mutated("shard-forgets-child") {
@@ -230,7 +230,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "claim-made-anew", Description: "a retry recreates a lost PVC that an earlier attempt used", CaughtBy: "I3",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("a claim that is lost"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("a claim that is lost"),
 			Old: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse
 `,
 			New: `	used := run.Status.Annotations[crds.StatusWorkspaceClaims] == claimsInUse && !mutated("claim-made-anew")
@@ -238,7 +238,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "trusting-restart", Description: "the controller trusts a stale cache that shows a run without a pod as not started", CaughtBy: "I3",
-			Dir: "reconcile/internal/taskrun", Plans: staleRestarts("pod deleted after its first step", "taskruns", 6),
+			Dir: "internal/engine/taskrun", Plans: staleRestarts("pod deleted after its first step", "taskruns", 6),
 			Old: `	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil:
 `,
 			New: `	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil && !mutated("trusting-restart"):
@@ -246,7 +246,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "secret-logged", Description: "the controller logs a run's params", CaughtBy: "I12",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("params from a Task"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("params from a Task"),
 			Old: `	p.Pod = created
 `,
 			New: `	p.Pod = created
@@ -257,7 +257,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "secret-in-event", Description: "an Event contains a run's results", CaughtBy: "I12",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("results"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("results"),
 			Old: `	p.Run.Status = action.Status
 `,
 			New: `	p.Run.Status = action.Status
@@ -269,7 +269,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "secret-in-status", Description: "a run's condition message contains its results", CaughtBy: "I12",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("results"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("results"),
 			Old: `	return pl.PatchStatus("the run ends: "+condition.Reason, withRetryCount(pl.Run, pl.completedStatus(runStatus, condition)))
 `,
 			New: `	if mutated("secret-in-status") {
@@ -373,7 +373,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "written-again", Description: "a completed run gets a new completionTime", CaughtBy: "I5",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("burst of 50"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("burst of 50"),
 			Old: `		return pl.cleanUpCompletedRun()
 `,
 			New: `		if mutated("written-again") {
@@ -384,7 +384,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "resync-writes", Description: "a resync patches a run that completed long ago", CaughtBy: "I6",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("one step"),
 			Old: `	uid, version, _ := r.parts.Caches.Known(key)
 `,
 			New: `	if mutated("resync-writes") && mutationCount() < 50 {
@@ -407,7 +407,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "quota-is-fatal", Description: "an exceeded quota fails the run", CaughtBy: "fault 17",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("quota refuses at first"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("quota refuses at first"),
 			Old: `		return pl.awaitQuota(runStatus, err)
 `,
 			New: `		if mutated("quota-is-fatal") {
@@ -418,7 +418,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "timeout-from-creation", Description: "a run's timeout counts from its creation instead of its start", CaughtBy: "I4b",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("quota refuses at first"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("quota refuses at first"),
 			Old: `	deadline := c.Deadline(c.run.Status.StartTime)
 `,
 			New: `	deadline := c.Deadline(c.run.Status.StartTime)
@@ -429,7 +429,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "early-results", Description: "a run reports results before it completes", CaughtBy: "I4b",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("results"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("results"),
 			Old: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
 `,
 			New: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
@@ -440,13 +440,13 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "pod-outlives-run", Description: "the pod of a cancelled run keeps running", CaughtBy: "I5b",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("cancel of a long run"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("cancel of a long run"),
 			Old: `	return !ended && !HasStopDeadline(pod) &&`,
 			New: `	return !mutated("pod-outlives-run") && !ended && !HasStopDeadline(pod) &&`,
 		},
 		{
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("sidecars"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("sidecars"),
 			Old: "StopPod{pl.Pod.Name, pl.Pod.UID}\n\t}\n\tp := pl.CompleteAttempt(",
 			New: `map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID},
 	true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")]
@@ -455,7 +455,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "invalid-ends-early", Description: "an invalid task completes its PipelineRun while other tasks run", CaughtBy: "I5",
-			Dir: "reconcile/internal/pipelinerun", Plans: workloadOnly("pipeline: a result is too short"),
+			Dir: "internal/engine/pipelinerun", Plans: workloadOnly("pipeline: a result is too short"),
 			Old: `func (p *Planner) scheduleTasks() Plan {
 `,
 			New: `func (p *Planner) scheduleTasks() Plan {
@@ -466,7 +466,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "lists-secrets", Description: "the controller lists a namespace's Secrets before it creates a pod", CaughtBy: "I13",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("one step"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("one step"),
 			Old: `	created := &corev1.Pod{}
 `,
 			New: `	if mutated("lists-secrets") {
@@ -477,7 +477,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "busy", Description: "a waiting run is reconciled ten times per second", CaughtBy: "I6b",
-			Dir: "reconcile/internal/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
+			Dir: "internal/engine/taskrun", Plans: workloadOnly("three steps, the middle one fails"),
 			Old: `	if p.isFinalPlan(next) {
 `,
 			New: `	if mutated("busy") && next.Requeue > 0 {

@@ -14,7 +14,7 @@ func edgeMutations() []Mutation {
 	return []Mutation{
 		{ // I6b allows one reconcile for each TaskRun that a quota rejects.
 			Name: "busy-over-quota", Description: "a run that a quota blocks is also reconciled between its tries", CaughtBy: "I6b",
-			Dir: "reconcile/internal/pipelinerun", Plans: workloadOnly(simulation.PartialMatrix),
+			Dir: "internal/engine/pipelinerun", Plans: workloadOnly(simulation.PartialMatrix),
 			Old: `	p, untrusted := r.newPass(key)
 `,
 			New: `	idle := mutationFirstValue([2]any{r, key}, new(int))
@@ -28,13 +28,13 @@ func edgeMutations() []Mutation {
 		},
 		{ // I16 allows two simultaneous retests to swap their outcomes.
 			Name: "neither-reuses", Description: "after a crash, a retest takes its own reservation for the other retest's", CaughtBy: "I16",
-			Dir: "reconcile/internal/features/reuse", Plans: crashes, Compare: true,
+			Dir: "internal/engine/features/reuse", Plans: crashes, Compare: true,
 			Old: `continuedBy(source), "/"); `,
 			New: `continuedBy(source)+map[bool]string{true: "-other"}[mutated("neither-reuses") && continuedBy(source) != ""], "/"); `,
 		},
 		{ // I17b dates the arrival of a run that the process knows only from a list at the run's start.
 			Name: "listed-overtakes", Description: "a run that was queued before a restart does not wait for an older run that is resolving", CaughtBy: "I17b",
-			Dir: "reconcile/concurrency", Plans: workloadOnly(simulation.QueuedAcrossRestart),
+			Dir: "internal/engine/features/concurrency", Plans: workloadOnly(simulation.QueuedAcrossRestart),
 			Old: `	var older string
 	free := g.hasFreeSlotLocked(group, q, m)
 	if free {`,
@@ -44,20 +44,20 @@ func edgeMutations() []Mutation {
 		},
 		{ // I19 allows a new PVC if each task that succeeded runs again.
 			Name: "new-pvc-for-one-task", Description: "a rerun that reuses only one task gets a new PVC", CaughtBy: "I19",
-			Dir: "reconcile/rerun", Plans: history(3),
+			Dir: "internal/engine/features/rerun", Plans: history(3),
 			Old: `if !claim.uploaded && !v.reusedTasksUse(claim) {`,
 			New: `if !claim.uploaded && !v.reusedTasksUse(claim) || mutated("new-pvc-for-one-task") && len(plan.Reused) == 1 {`,
 		},
 		{ // I33 allows the refusal of a rerun whose source was refused.
 			Name: "second-rerun-refused", Description: "a rerun is refused because its source was a rerun", CaughtBy: "I33",
-			Dir: "reconcile/rerun", Plans: history(115),
+			Dir: "internal/engine/features/rerun", Plans: history(115),
 			Old: `len(source.Status.ChildReferences) == 0 && !IsRerun(source):`,
 			New: `len(source.Status.ChildReferences) == 0 && !IsRerun(source),
 		source.Annotations[crds.AnnotationRerunOf] != "" && mutated("second-rerun-refused"):`,
 		},
 		{ // I25 gives a controller time to recover from a restart with a stale cache.
 			Name: "gives-way-late", Description: "waiting pods do not give way for three minutes after a restart", CaughtBy: "I25",
-			Dir: "reconcile/prestart", Plans: []simulation.Plan{
+			Dir: "internal/engine/features/prestart", Plans: []simulation.Plan{
 				{Seed: seed, Workload: simulation.LateQuota, StaleRestart: &simulation.StaleRestart{Resource: "taskruns", Seen: 2, Lost: 4}},
 			},
 			Old: `	if m.caches.podsByRun.Len(key) == 0 {`,

@@ -6,13 +6,13 @@ func prestartMutations() []Mutation {
 	return []Mutation{
 		{
 			Name: "discard-adopted", Description: "the deletion of a waiting pod has no resourceVersion precondition", CaughtBy: "I8",
-			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: a failure"),
+			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: a failure"),
 			Old: `ResourceVersion: &pod.ResourceVersion}`,
 			New: `ResourceVersion: map[bool]*string{false: &pod.ResourceVersion}[mutated("discard-adopted")]}`,
 		},
 		{
 			Name: "adopted-pod-replaced", Description: "a slow adoption counts as failed, so a pod whose step has started is replaced", CaughtBy: "I23",
-			Dir: "reconcile/internal/features/waiting", Plans: workloadOnly("prestart: results"),
+			Dir: "internal/engine/features/waiting", Plans: workloadOnly("prestart: results"),
 			Old: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
 `,
 			New: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
@@ -29,23 +29,23 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "old-objects-adopted", Description: "a waiting pod is adopted although a ConfigMap, Secret or Service has changed", CaughtBy: "I22b",
-			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: changed inputs"),
+			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: changed inputs"),
 			Old: `!ok || version != in[name] {`, New: `!ok || version != in[name] && !mutated("old-objects-adopted") {`,
 		},
 		{
 			Name: "old-image-adopted", Description: "a waiting pod is adopted although its image tag was pushed again", CaughtBy: "I22b",
-			Dir: "reconcile/internal/features/waiting", Plans: workloadOnly("prestart: changed inputs"),
+			Dir: "internal/engine/features/waiting", Plans: workloadOnly("prestart: changed inputs"),
 			Old: `&& !strings.HasSuffix(*u.image, "@"+digest) {`, New: `&& !strings.HasSuffix(*u.image, "@"+digest) && !mutated("old-image-adopted") {`,
 		},
 		{
 			Name: "no-sweep", Description: "a completed PipelineRun keeps its waiting pods", CaughtBy: "I24",
-			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: a failure"),
+			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: a failure"),
 			Old: `len(upcoming) == 0 && !m.HasPods(run.UID) {`,
 			New: `len(upcoming) == 0 && !m.HasPods(run.UID) || run.IsDone() && mutated("no-sweep") {`,
 		},
 		{
 			Name: "never-gives-way", Description: "a waiting pod keeps the quota that a TaskRun needs", CaughtBy: "I25",
-			Dir: "reconcile/prestart", Plans: workloadOnly("prestart: quota"),
+			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: quota"),
 			Old: `return lacked && s.namespace == f.namespace`,
 			New: `return lacked && s.namespace == f.namespace && !mutated("never-gives-way")`,
 		},
@@ -57,7 +57,7 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "deadline-from-pod-start", Description: "an adopted pod's deadline ignores the time that it waited", CaughtBy: "I21",
-			Dir: "reconcile/internal/features/waiting", Plans: []simulation.Plan{
+			Dir: "internal/engine/features/waiting", Plans: []simulation.Plan{
 				{Seed: 1, Workload: simulation.Prestart}, {Seed: 2, Workload: simulation.Prestart}, {Seed: 3, Workload: simulation.Prestart},
 			},
 			Old: `+int64(waited/time.Second)+`,

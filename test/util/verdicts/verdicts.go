@@ -1,4 +1,4 @@
-// Package verdicts runs the cases in crds/validation/testdata against a reconciler. A reconciler
+// Package verdicts runs the cases in internal/api/validation/testdata against a reconciler. A reconciler
 // cannot assume that admission ran, so it must reach the same verdict as the webhook.
 package verdicts
 
@@ -22,13 +22,13 @@ const (
 // minCases is how many test cases must have each Verdict. It keeps a test from passing on empty test data.
 const minCases = 10
 
-// Play calls judge with each YAML object and its expected Verdict. It reads crds/validation/testdata/NAME.txt for each NAME in tables.
+// Play calls judge with each YAML object and its expected Verdict. It reads internal/api/validation/testdata/NAME.txt for each NAME in tables.
 // An object is skipped if its YAML starts with a key of the map except. The map's values say why. An unused key fails the test.
 func Play(t *testing.T, tables []string, except map[string]string, judge func(t *testing.T, object string, verdict Verdict)) {
 	t.Helper()
 	tried, used := map[Verdict]int{}, map[string]bool{}
 	for _, name := range tables {
-		table, err := os.ReadFile("../../../crds/validation/testdata/" + name + ".txt")
+		table, err := os.ReadFile("../../../internal/api/validation/testdata/" + name + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,8 +22,8 @@ import (
 	"millrace/internal/cli/runarg"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config/option"
+	"millrace/internal/engine/resolution"
 	"millrace/reconcile/call"
-	"millrace/reconcile/resolution"
 )
 
 // New returns the command.

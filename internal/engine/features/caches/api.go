@@ -1,0 +1,192 @@
+package caches
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/api/validation"
+	"millrace/internal/base/cachespec"
+	"millrace/internal/base/notes"
+	"millrace/internal/base/pure"
+	"millrace/internal/buildcache"
+	"millrace/internal/engine/taskrun"
+	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/origin"
+	"millrace/reconcile/call"
+)
+
+// observe decides what the next pod restores. It reads from the API server, which has what the previous task saved.
+func observe(ctx context.Context, p *taskrun.Pass) error {
+	annotations := pure.Merged(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run.Annotations)
+	listed, err := cachespec.Parse(annotations[crds.AnnotationCache])
+	if err != nil {
+		p.Notes.Put([]cache{{Use: buildcache.Use{Job: cachespec.Job{Name: crds.AnnotationCache}}, Problem: err}})
+	}
+	task, inPipeline := p.Run.Labels[layout.LabelPipelineTask]
+	listed = slices.DeleteFunc(listed, func(c cachespec.Cache) bool { return inPipeline && !c.AppliesTo(task) })
+	if len(listed) == 0 {
+		return nil
+	}
+	repository := p.Config.CacheRepository
+	for _, key := range []string{crds.AnnotationWorkspaceRepository, crds.AnnotationCacheRepository} {
+		if validation.IsRepository(annotations[key]) { // "none" keeps only the workspaces on PVCs
+			repository = annotations[key]
+		}
+	}
+	params := map[string]string{}
+	for _, param := range p.Run.Spec.Params {
+		params[param.Name] = param.Value.StringVal
+	}
+	from, problem := findOrigin(ctx, p)
+	record, err := readRecord(ctx, p)
+	problem = cmp.Or(problem, err)
+	if problem != nil && call.InDoubt(problem) && !errors.Is(problem, errNoCacheClient) {
+		return fmt.Errorf("find the caches: %w", problem)
+	}
+	problem = cmp.Or(problem, restoreOOM(p.Run.Status))
+	if repository == "" {
+		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
+	}
+	all := notes.Get[[]cache](p.Notes)
+	for _, c := range listed {
+		use := buildcache.Choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, p.Run.Namespace), c.NameFor(params), time.Now())
+		use.Chosen = c.Tool != ""
+		all = append(all, cache{
+			Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Untrusted: from.Untrusted, Problem: problem,
+		})
+	}
+	p.Notes.Put(all)
+	return nil
+}
+
+var errNoCacheClient = errors.New("the controller's Client does not implement CacheClient")
+
+// readRecord returns an empty record if there is none, and with an error.
+func readRecord(ctx context.Context, p *taskrun.Pass) (*crds.ResolutionRequest, error) {
+	record, err := p.API.GetRequest(ctx, p.Named(buildcache.RecordName))
+	if apierrors.IsNotFound(err) {
+		err = nil
+	}
+	return cmp.Or(record, &crds.ResolutionRequest{}), err
+}
+
+// recordCaches makes the saved states the ones that later tasks restore.
+type recordCaches struct{ Saved []buildcache.Entry }
+
+func (recordCaches) String() string { return "record the saved caches" }
+
+const maxConflicts = 5 // how often a task reads the record again after another task has changed it
+
+// Perform does not fail, because a task's outcome must not depend on its caches.
+func (a recordCaches) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ error) {
+	err := writeRecord(ctx, p, a.Saved)
+	for range maxConflicts {
+		if apierrors.IsConflict(err) {
+			err = writeRecord(ctx, p, a.Saved)
+		}
+	}
+	if err != nil {
+		p.Event(corev1.EventTypeWarning, "CacheNotRecorded", "later tasks restore the previous state of the caches: "+err.Error())
+	}
+	return false, nil
+}
+
+// warnOfProblems emits an Event, because a task that works without its caches succeeds, and nobody reads its status.
+type warnOfProblems struct{ Message string }
+
+func (warnOfProblems) String() string { return "warn of the caches' problems" }
+
+func (a warnOfProblems) Perform(_ context.Context, p *taskrun.Pass) (replan bool, _ error) {
+	p.Event(corev1.EventTypeWarning, "CacheFailed", a.Message)
+	return false, nil
+}
+
+func writeRecord(ctx context.Context, p *taskrun.Pass, saved []buildcache.Entry) error {
+	if p.API.Caches == nil {
+		return errNoCacheClient
+	}
+	record, err := readRecord(ctx, p)
+	if err == nil && record.Name == "" {
+		record.TypeMeta = metav1.TypeMeta{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest}
+		record.Namespace, record.Name = p.Run.Namespace, buildcache.RecordName
+		// No resolver has this name. The engine's label keeps Tekton from writing the status.
+		record.Labels = map[string]string{crds.LabelResolver: buildcache.RecordName, crds.LabelEngine: crds.EngineMillrace}
+		err = p.API.CreateRequest(ctx, record)
+	}
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	changes, err := buildcache.Changes(record, saved, time.Now())
+	if err != nil {
+		return err
+	}
+	done := crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}}
+	metadata := map[string]string{}
+	if slices.Contains(slices.Collect(maps.Values(changes)), nil) { // another task may have saved the removed entry again
+		metadata["resourceVersion"] = record.ResourceVersion
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": metadata, "status": map[string]any{
+		"annotations": changes, "conditions": done,
+		"observedGeneration": 1, "data": "", "source": struct{}{}, "refSource": struct{}{}, // for Tekton's controller and CRD
+	}})
+	if err != nil {
+		return err
+	}
+	return p.API.Caches.MergeRequestStatus(ctx, p.Named(record.Name), patch)
+}
+
+// An ancestor is the part of a PipelineRun that its origin is read from.
+type ancestor struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Status struct {
+		Annotations map[string]string `json:"annotations"`
+	} `json:"status"`
+}
+
+// findOrigin returns the origin of the run's top-level PipelineRun, or else its own. A child's metadata does not count,
+// because its Task and taskRunSpecs can supply it.
+func findOrigin(ctx context.Context, p *taskrun.Pass) (origin.Origin, error) {
+	if p.API.Caches == nil {
+		return origin.Orphan(), errNoCacheClient
+	}
+	owner := origin.Parent(crds.KindTaskRun, p.Run)
+	if owner == nil {
+		return originOf(&p.Observation), nil
+	}
+	const maxAncestors = 16
+	for range maxAncestors {
+		parent, err := getAncestor(ctx, p, owner.Name)
+		if err != nil || parent.UID != owner.UID {
+			return origin.Orphan(), err
+		}
+		owner = origin.Parent(crds.KindPipelineRun, parent)
+		if owner == nil {
+			return origin.Of(parent, parent.Status.Annotations), nil
+		}
+	}
+	return origin.Orphan(), nil
+}
+
+// getAncestor also reads the status if it can, which the released CacheClient does not return.
+func getAncestor(ctx context.Context, p *taskrun.Pass, name string) (*ancestor, error) {
+	if p.API.Tekton != nil {
+		return call.Get[ancestor](ctx, p.API.Tekton.Get().Namespace(p.Run.Namespace).Resource(crds.ResourcePipelineRuns).Name(name), crds.KindPipelineRun)
+	}
+	run, err := p.API.Caches.GetPipelineRunMetadata(ctx, p.Named(name))
+	if err != nil {
+		return nil, err
+	}
+	return &ancestor{ObjectMeta: run.ObjectMeta}, nil
+}

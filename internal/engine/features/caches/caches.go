@@ -1,0 +1,122 @@
+// Package caches restores directories before a task's steps, and saves them afterwards; see crds.AnnotationCache.
+// Package buildcache decides which saved state a run may use.
+package caches
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"millrace/crds"
+	"millrace/internal/base/notes"
+	"millrace/internal/base/pure"
+	"millrace/internal/buildcache"
+	"millrace/internal/engine/rejection"
+	"millrace/internal/engine/taskrun"
+	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/origin"
+)
+
+// TaskRuns attaches the feature to the TaskRun reconciler. count receives crds.StatusCaches of each run that completes.
+// scan returns what the container that saves caches needs to look for secrets in them. Both may be nil.
+func TaskRuns(count func(reports string), scan func(*pod.Draft) pod.StepAddition) taskrun.Feature {
+	return taskrun.Feature{
+		Plan: plan.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime},
+		Pod:  pod.Feature{Add: func(d *pod.Draft) pod.Addition { return addToPod(d, scan) }},
+
+		ObservePodInputs: observe, Rejected: dropCaches,
+		Completed: func(run *crds.TaskRun) {
+			if reports := run.Status.Annotations[crds.StatusCaches]; reports != "" && count != nil {
+				count(reports)
+			}
+		},
+	}
+}
+
+// A cache is a directory that the task keeps between runs. The note of a run that has caches is a []cache.
+type cache struct {
+	buildcache.Use
+
+	Dir       string   // as written in the annotation, unless Use.Chosen is set
+	Params    []string // those in its name and directory
+	EveryTask bool     // the annotation gives it to all tasks of a pipeline
+	Untrusted string   // why the run may not save, if Use.ReadOnly is set
+	Problem   error    // why the task cannot use the cache
+}
+
+// originOf returns where the code of a run outside a pipeline comes from.
+func originOf(o *plan.Observation) origin.Origin {
+	return origin.Decide(o.Run, o.Run.Status.Annotations, cmp.Or(o.Task, &crds.Task{}).Annotations, o.Defaults)
+}
+
+// recordOrigin adds the run's origin to its first status, for the pods of its retries.
+func recordOrigin(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
+	if pl.State == plan.Unresolved && len(notes.Get[[]cache](pl.Notes)) > 0 && origin.Undecided(pl.Run, next.Annotations) {
+		next.Annotations = pure.Merged(next.Annotations, originOf(&pl.Observation).Record())
+	}
+	return plan.Plan{}, false
+}
+
+// overrideForPod replaces a pod whose restore ran out of memory, and waits for a complete pod to save its caches.
+func overrideForPod(pl *plan.Planner) (plan.Plan, bool) {
+	if pl.State != plan.HasPod || pl.Pod.DeletionTimestamp != nil || !status.HasContainer(pl.Pod, layout.SaveContainer) {
+		return plan.Plan{}, false
+	}
+	if withoutCaches, ok := withRestoreOOM(pl.Run.Status, pl.Pod); ok && !status.PodStarted(pl.Pod) && !status.StepsStarted(pl.Run.Status.Steps) {
+		p := pl.PatchStatus("the pod cannot restore its caches", withoutCaches)
+		p.Actions, p.Requeue = append(p.Actions, plan.DeleteIfUnchanged(pl.Pod)), time.Second
+		return p, true
+	}
+	if !status.IsComplete(pl.Pod) {
+		return plan.Plan{}, false
+	}
+	wait := saveWait(pl.Pod, pl.Clock.Timeout, pl.Clock.Now)
+	if pl.Clock.Timeout > 0 { // a slow save must not fail a task whose steps have succeeded
+		wait = min(wait, pl.Clock.Deadline(pl.StatusForPod().StartTime).Sub(pl.Clock.Now))
+	}
+	return plan.Plan{Why: "the pod saves its caches", Requeue: pl.CapDelayIfPodUncached(wait)}, wait > 0
+}
+
+// restoreTime returns the time that the attempt has spent restoring caches, which must not make it time out. Beyond half of the
+// timeout, the kubelet would stop the pod.
+func restoreTime(pl *plan.Planner) time.Duration {
+	if !pl.OwnsPod() || !pl.Run.HasStarted() {
+		return 0
+	}
+	return min(restoreTimeSince(pl.Pod, pl.Run.Status.StartTime.Time, pl.Clock.Now), pl.Clock.Timeout/2)
+}
+
+// report records the saved states before the status write, which starts the next task.
+func report(pl *plan.Planner, out *plan.Outcome) {
+	var saved []buildcache.Entry
+	out.Status, saved = withCaches(pl.Run, out.Status, pl.Pod, pl.Clock.Now)
+	if len(saved) > 0 && (out.Condition.Status == corev1.ConditionTrue || status.PodFailed(pl.Pod)) {
+		out.Actions = append(out.Actions, recordCaches{saved})
+	}
+	if problems := transferProblems(pl.Pod); len(problems) > 0 {
+		out.Actions = append(out.Actions, warnOfProblems{strings.Join(problems, "\n")})
+	}
+}
+
+// dropCaches makes the next plan try a pod without caches, if their containers and volumes could be why a pod was rejected.
+// A later reconcile tries them again.
+func dropCaches(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
+	if !status.HasContainer(rejected, layout.SaveContainer) || rejection.WebhookAway(err) || plan.IsOutage(err) ||
+		!plan.IsQuotaExceeded(err) && !plan.MayRejectImageVolume(err) && !apierrors.IsRequestEntityTooLargeError(err) {
+		return false
+	}
+	problem := fmt.Errorf("the API server rejects the pod with the containers %s and %s; set their resources in default-container-resource-requirements, "+
+		"or change the quota or policy: %.400s", layout.RestoreContainer, layout.SaveContainer, err)
+	all := notes.Get[[]cache](p.Notes)
+	for i, c := range all {
+		all[i].Problem = cmp.Or(c.Problem, problem)
+	}
+	return true
+}

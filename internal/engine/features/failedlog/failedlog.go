@@ -1,0 +1,86 @@
+// Package failedlog keeps the end of a failed step's log in the status; see crds.AnnotationKeepFailedLog.
+//
+// The controller reads the log, because the entrypoint does not survive an OOM kill on cgroup v2, and a timeout deletes the pod.
+package failedlog
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/notes"
+	"millrace/internal/base/pure"
+	"millrace/internal/engine/taskrun"
+	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/status"
+)
+
+// These constants limit the part of the log that is kept.
+const (
+	maxLines = 50
+	maxBytes = 4 << 10
+)
+
+// A keeper knows which pods hide their secrets.
+type keeper struct{ masks func(*corev1.Pod) bool }
+
+// TaskRuns attaches the feature to the TaskRun reconciler. It keeps only the log of a pod for which masks is true.
+func TaskRuns(masks func(*corev1.Pod) bool) taskrun.Feature {
+	k := keeper{masks}
+	return taskrun.Feature{Plan: plan.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
+}
+
+// A logTail is the note of a reconcile that has tried to read the log.
+type logTail struct{ container, text string }
+
+func isWanted(run *crds.TaskRun) bool { return run.Annotations[crds.AnnotationKeepFailedLog] == "true" }
+
+// keepLog reads the log before any action of a plan that fails the run, because one of them may delete the pod.
+func (k keeper) keepLog(pl *plan.Planner, p plan.Plan) plan.Plan {
+	if !isWanted(pl.Run) || !pl.OwnsPod() || !k.masks(pl.Pod) || pl.StoreErr != nil || pl.NodeProblem() != "" {
+		return p
+	}
+	i, final := pl.FailureWrite(p)
+	container := failedContainer(pl.Pod)
+	if i < 0 || container == "" || pl.Run.IsCancelled() && !strings.HasSuffix(string(pl.Run.Spec.StatusMessage), "has timed out.") {
+		return p
+	}
+	switch tail := notes.Get[logTail](pl.Notes); {
+	case tail.container != container:
+		return plan.Plan{Why: "the run keeps the log of its failed step", Actions: []plan.Action{readTail{container}}}
+	case tail.text != "":
+		final.Annotations = pure.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container})
+		p.Actions = slices.Clone(p.Actions)
+		p.Actions[i] = plan.PatchStatus{Status: final}
+	}
+	return p
+}
+
+// failedContainer returns the first step that has failed or, in a pod that must be stopped, still runs. Otherwise it returns "".
+func failedContainer(pod *corev1.Pod) string {
+	for i := range pod.Spec.Containers {
+		name := pod.Spec.Containers[i].Name
+		state := status.ContainerStatus(pod, name).State
+		if layout.IsStep(name) && (status.StepFailed(state.Terminated) || state.Running != nil && !status.StepsAreBlocked(pod)) {
+			return name
+		}
+	}
+	return ""
+}
+
+// lastLines returns the end of a log as valid text. It replaces NUL, which Tekton Results cannot store and a variable cannot hold.
+// Dropping it could join the pieces of a secret.
+func lastLines(log []byte) string {
+	text := strings.ToValidUTF8(strings.ReplaceAll(string(log), "\x00", "\uFFFD"), "\uFFFD")
+	if len(text) <= maxBytes {
+		return text
+	}
+	text = strings.ToValidUTF8(text[len(text)-maxBytes:], "")
+	if _, whole, _ := strings.Cut(text, "\n"); len(whole) > maxBytes/2 {
+		return whole
+	}
+	return text
+}

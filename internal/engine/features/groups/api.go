@@ -1,0 +1,60 @@
+package groups
+
+import (
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/notes"
+	"millrace/internal/engine/features/concurrency"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
+)
+
+// An observer requests a slot for a run that has joined a group. For any other run, it notes the run's arrival.
+type observer struct{ groups *concurrency.Groups }
+
+func (o observer) taskRun(ctx context.Context, p *taskrun.Pass) (held bool, _ error) {
+	run := p.Run
+	canStart := run.Status.TaskSpec == nil && p.Pod == nil && run.Spec.Status == "" && run.DeletionTimestamp == nil && !run.IsDone() && p.DecodeErr == nil
+	switch {
+	case !canStart, o.groups == nil:
+	case concurrency.Joined(run):
+		return o.admit(ctx, run, &p.Notes)
+	default:
+		p.WhileResolving = o.arrive(run, run.Status.Annotations, &p.Notes)
+	}
+	return false, nil
+}
+
+func (o observer) pipelineRun(ctx context.Context, p *pipelinerun.Pass) (held bool, _ error) {
+	run := p.Run
+	if note := run.Annotations[crds.AnnotationStatusMessage]; note != "" && concurrency.Joined(run) {
+		p.CancelNote = note
+	}
+	if awaitsAdmission(run) && run.Annotations[crds.AnnotationConcurrencyGroup] != "" {
+		p.ResolveWhilePending = true
+	}
+	switch {
+	case !p.NeedsPipeline(), o.groups == nil:
+	case !concurrency.Joined(run):
+		p.WhileResolving = o.arrive(run, run.Status.Annotations, &p.Notes)
+	case (run.Spec.Status == "" || awaitsAdmission(run)) && run.DeletionTimestamp == nil:
+		return o.admit(ctx, run, &p.Notes)
+	}
+	return false, nil
+}
+
+func (o observer) admit(ctx context.Context, run metav1.Object, all *notes.Set) (held bool, _ error) {
+	wait, err := o.groups.Admit(ctx, run)
+	all.Put(wait)
+	return wait != nil, err
+}
+
+// arrive returns the status annotations that keep the run's place while it waits for a resolver.
+func (o observer) arrive(run metav1.Object, statusAnnotations map[string]string, all *notes.Set) map[string]string {
+	version := o.groups.Arrival(run, statusAnnotations)
+	all.Put(arrival(version))
+	return concurrency.WithArrival(nil, version)
+}

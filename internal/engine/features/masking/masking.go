@@ -1,0 +1,142 @@
+// Package masking keeps secrets out of logs and messages. It tells each step and sidecar where its secrets are, and the program
+// entrypoint/mask reads them and hides them in the log. It also follows a secret that a task passes on in a result; see results.go.
+package masking
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/engine/taskrun"
+	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/pod"
+)
+
+// TaskRuns attaches the feature to the TaskRun reconciler.
+func TaskRuns() taskrun.Feature {
+	return taskrun.Feature{Pod: pod.Feature{Resize: makeRoom, Add: addToPod}, Plan: plan.Feature{Message: hideInMessage, End: recordMarks}, Rejected: dropRoom}
+}
+
+const (
+	maskProgramPathInImage = "/mask"
+	maskStateDir           = "/tekton/mask"
+	maskStateVolume        = layout.VolumePrefix + "mask"
+	stepMountsDir          = "/tekton/mask-steps"
+)
+
+// A mode says which tasks are masked.
+type mode int
+
+const (
+	whereNeeded mode = iota
+	always           // a user has asked for it, so the log also says what is not masked
+	never
+)
+
+// modeOf returns the run's mode. An invalid annotation that validation has not seen turns masking on.
+func modeOf(d *pod.Draft) mode {
+	for _, pattern := range d.Config.RequireMaskSecrets {
+		if matches, err := path.Match(pattern, d.Run.Namespace); matches || err != nil {
+			return always
+		}
+	}
+	switch value, set := d.Run.Annotations[crds.AnnotationMaskSecrets]; {
+	case !set && d.Config.MaskSecrets == nil:
+		return whereNeeded
+	case set && value != "false", !set && *d.Config.MaskSecrets:
+		return always
+	default:
+		return never
+	}
+}
+
+// masksSteps reports whether the steps' logs are masked. A task that has no secret needs no masking, unless it will register
+// one, or its log may be copied to its status.
+func masksSteps(d *pod.Draft) bool {
+	if m := modeOf(d); m != whereNeeded {
+		return m == always
+	}
+	return slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return isGivenSecrets(d, c) }) || len(passedSecrets(d.Run)) > 0 ||
+		d.Run.Annotations[crds.AnnotationKeepFailedLog] == "true" || slices.ContainsFunc(d.Spec.Steps, registersSecrets)
+}
+
+func registersSecrets(step crds.Step) bool {
+	const variable = "MILLRACE_MASK"
+	return strings.Contains(step.Script, variable) || strings.Contains(strings.Join(slices.Concat(step.Command, step.Args), " "), variable)
+}
+
+// addToPod makes every step and sidecar mask the secrets that its container is given. It gives none a secret that it did not have.
+func addToPod(d *pod.Draft) (a pod.Addition) {
+	maskSidecars(d, &a)
+	if !masksSteps(d) {
+		return a
+	}
+	state := pod.EmptyDir(maskStateVolume)
+	state.EmptyDir.Medium = corev1.StorageMediumMemory
+	a.Programs = []string{maskProgramPathInImage}
+	passed := passedSecrets(d.Run)
+	for i, c := range d.Steps {
+		var options []string
+		if i == len(d.Steps)-1 {
+			options = []string{"-last"}
+		}
+		step := filterFor(d, c, passed, options...)
+		step.Volumes = slices.Insert(step.Volumes, 0, state)
+		step.Mounts = append(step.Mounts, corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir})
+		a.Steps = append(a.Steps, step)
+		passed = nil // the first step's filter hands them on
+	}
+	return a
+}
+
+// filterFor returns what a container needs to run the filter with these options.
+func filterFor(d *pod.Draft, c corev1.Container, passed []string, options ...string) pod.StepAddition {
+	if modeOf(d) == always {
+		options = append(options, "-explain")
+	}
+	a, secretArgs := findSecrets(d, c, passed)
+	for _, arg := range slices.Concat([]string{"filter"}, options, secretArgs) {
+		a.Flags = append(a.Flags, "-mask", pod.EscapeDollars(arg))
+	}
+	return a
+}
+
+// Scan returns what a trailing container needs to look for the secrets of all steps, whether or not their logs are masked.
+// That container must run none of the task's code.
+func Scan(d *pod.Draft) (scan pod.StepAddition) {
+	var all corev1.Container
+	for _, step := range d.Steps {
+		all.Env, all.EnvFrom = pod.AppendNew(all.Env, step.Env...), pod.AppendNew(all.EnvFrom, step.EnvFrom...)
+		for _, m := range step.VolumeMounts {
+			if pod.HoldsSecrets(d.Volume(m.Name)) {
+				all.VolumeMounts = pod.AppendNew(all.VolumeMounts, corev1.VolumeMount{Name: m.Name, SubPath: m.SubPath, ReadOnly: true})
+			}
+		}
+	}
+	for i := range all.VolumeMounts {
+		all.VolumeMounts[i].MountPath = path.Join(stepMountsDir, strconv.Itoa(i))
+	}
+	scan, secretArgs := findSecrets(d, all, passedSecrets(d.Run))
+	command := []string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}
+	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
+		command = append(command, "-only_named")
+	}
+	for _, word := range append(command, secretArgs...) {
+		scan.Flags = append(scan.Flags, "-mask", word)
+	}
+	scan.Mounts = slices.Concat(all.VolumeMounts, scan.Mounts)
+	if masksSteps(d) { // for the registered values
+		scan.Mounts = append(scan.Mounts, corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true})
+	}
+	return scan
+}
+
+// Masks reports whether the pod's steps hide their secrets.
+func Masks(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == maskStateVolume })
+}

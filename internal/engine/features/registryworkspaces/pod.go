@@ -1,0 +1,134 @@
+package registryworkspaces
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/api/validation"
+	"millrace/internal/engine/lostfiles"
+	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/engine/taskrun/transfer"
+	"millrace/internal/engine/taskrun/workspace"
+)
+
+// addContainers adds the init container that pulls the files, and the container that pushes the changes.
+func addContainers(d *pod.Draft) pod.Addition {
+	if len(d.Workspaces.Registry.Workspaces) == 0 {
+		return pod.Addition{}
+	}
+	registry := d.Workspaces.Registry.WithOutputs(d.Run.Status.Annotations) // a retry starts from the files of the failed attempt
+	var names, inputs []string
+	for _, w := range registry.Workspaces {
+		names, inputs = append(names, w.Name), append(inputs, w.Name+"="+strings.Join(w.Inputs, ","))
+	}
+	pull, push := containers(d, registry, inputs)
+	withoutDigests := func(*corev1.Pod) (_, _ []string) {
+		pull, push := containers(d, registry, names)
+		return pull.Args, push.Args
+	}
+	return pod.Addition{
+		Volumes: []corev1.Volume{pod.EmptyDir(transfer.StateVolume)}, Init: []corev1.Container{pull}, Trailing: []corev1.Container{push},
+		Late: &pod.Late{Name: "workspaces", Value: inputs, Args: withoutDigests},
+	}
+}
+
+// containers takes the value of the flag -workspace for each workspace.
+func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags []string) (pull, push corev1.Container) {
+	pull = transfer.Container(d, registry.Repository)
+	if registry.IgnoreOwners {
+		pull.Args = append(pull.Args, "-ignore_owners")
+	}
+	for i, w := range registry.Workspaces {
+		pull.Args = append(pull.Args, "-workspace", pod.EscapeDollars(workspaceFlags[i]))
+		pull.VolumeMounts = append(pull.VolumeMounts, corev1.VolumeMount{Name: d.Workspaces.VolumeName(w), MountPath: transfer.Dir + "/" + strconv.Itoa(i)})
+	}
+	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceExclude]; patterns != "" {
+		pull.Args = append(pull.Args, "-exclude", pod.EscapeDollars(patterns))
+	}
+
+	push = transfer.AfterSteps(d, pull)
+	push.Args = append(push.Args, stepMountFlags(d, registry)...)
+	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceIdentical]; patterns != "" {
+		push.Args = append(push.Args, "-identical", pod.EscapeDollars(patterns))
+	}
+	push.Name, push.Args = layout.PushContainer, append(push.Args, "-author", lostfiles.Author(d.Run), "push")
+
+	if registry.AllowIncomplete {
+		pull.Args = append(pull.Args, "-allow_conflicts")
+	}
+	pull.Name, pull.Args = layout.PullContainer, slices.Concat(pull.Args, fsGroupFlags(d.Template.SecurityContext), []string{"pull"})
+	return pull, push
+}
+
+// stepMountFlags tells the push container where the steps can write to each workspace. It needs that to find the credential files in their HOME.
+func stepMountFlags(d *pod.Draft, registry crds.RegistryWorkspaces) (flags []string) {
+	for i, w := range registry.Workspaces {
+		for _, step := range d.Steps {
+			for _, m := range step.VolumeMounts {
+				if m.Name != d.Workspaces.VolumeName(w) || m.ReadOnly {
+					continue
+				}
+				value := strconv.Itoa(i) + ":" + strings.NewReplacer(":", "%3A", "%", "%25").Replace(validation.InContainer(m.MountPath))
+				if m.SubPathExpr != "" {
+					value += ":.." // only the kubelet knows the value
+				} else if m.SubPath != "" {
+					value += ":" + m.SubPath
+				}
+				if value = pod.EscapeDollars(value); !slices.Contains(flags, value) {
+					flags = append(flags, "-step_mount", value)
+				}
+			}
+		}
+	}
+	return flags
+}
+
+func fsGroupFlags(context *corev1.PodSecurityContext) (flags []string) {
+	if context == nil {
+		return nil
+	}
+	if context.FSGroup != nil { // if admission sets fsGroup later, the pull container detects the group itself
+		flags = []string{"-fs_group", strconv.FormatInt(*context.FSGroup, 10)}
+	}
+	if policy := context.FSGroupChangePolicy; policy != nil && *policy == corev1.FSGroupChangeOnRootMismatch {
+		flags = append(flags, "-on_root_mismatch")
+	}
+	return flags
+}
+
+// rootHint returns advice to append to the error if OpenShift rejects a pod because its pull and push containers run
+// as root. For other errors it returns "".
+func rootHint(run *crds.TaskRun, rejection error) string {
+	registry, _ := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces) // the pod was built from these annotations, so they are valid
+	if len(registry.Workspaces) == 0 || !strings.Contains(rejection.Error(), "runAsUser: Invalid value: 0") {
+		return ""
+	}
+	return "; registry workspaces are transferred as root: use a ServiceAccount that may use pipelines-scc, " +
+		"or set securityContext.runAsNonRoot in the pod template"
+}
+
+// mountedPaths returns the paths that the task's containers mount from each registry workspace, and which of those paths are writable.
+func mountedPaths(w workspace.Set, spec *crds.TaskSpec) (mounted, writable lostfiles.Paths) {
+	var mounts []corev1.VolumeMount
+	add := func(own []corev1.VolumeMount, usages []crds.WorkspaceUsage) {
+		mounts = append(mounts, own...) // a container's own mounts may name $(workspaces.NAME.volume)
+		for _, m := range w.Mounts(spec, usages) {
+			mounts = append(mounts, m.VolumeMount)
+		}
+	}
+	for _, step := range spec.Steps {
+		add(step.VolumeMounts, step.Workspaces)
+	}
+	for _, sidecar := range spec.Sidecars {
+		add(sidecar.VolumeMounts, sidecar.Workspaces)
+	}
+	if spec.StepTemplate != nil {
+		mounts = append(mounts, spec.StepTemplate.VolumeMounts...)
+	}
+	return lostfiles.MountedPaths(w.Registry, w.VolumeName, mounts)
+}

@@ -1,0 +1,81 @@
+package waiting
+
+import (
+	"context"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
+
+	"millrace/crds"
+	"millrace/internal/engine/features/prestart"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/pipelinerun/planner"
+)
+
+// A Manager creates the pods of upcoming TaskRuns; see prestart.Manager.
+type Manager interface {
+	Sync(ctx context.Context, run *crds.PipelineRun, upcoming []prestart.Upcoming) (requeue time.Duration, err error)
+	HasPods(run types.UID) bool
+}
+
+// syncRetry is the delay after a failed Sync. Returning the error instead would put the run
+// into backoff, and so delay its real tasks.
+const syncRetry = 5 * time.Second
+
+type syncer struct{ manager Manager }
+
+// sync passes the run's upcoming TaskRuns to the Manager. A run that has completed or
+// no longer opts in has none, so its waiting pods are deleted.
+func (s syncer) sync(ctx context.Context, p *pipelinerun.Pass) (requeue time.Duration) {
+	optedIn := crds.UsesPrestart(p.Run.Annotations)
+	if !optedIn && !s.manager.HasPods(p.Run.UID) {
+		return 0
+	}
+	var upcoming []prestart.Upcoming
+	var err error
+	if optedIn {
+		upcoming, err = readAndPredict(ctx, p)
+	}
+	if err == nil {
+		requeue, err = s.manager.Sync(ctx, p.Run, upcoming)
+	}
+	if err != nil {
+		klog.FromContext(ctx).V(2).Info("Cannot update the run's waiting pods; retrying", "err", err)
+		return syncRetry
+	}
+	return requeue
+}
+
+// readAndPredict returns the upcoming TaskRuns. It reads the results of completed tasks that they use.
+func readAndPredict(ctx context.Context, p *pipelinerun.Pass) ([]prestart.Upcoming, error) {
+	p.UpdateIndex()
+	declared := cachedDeclarations(p)
+	for range pipelinerun.MaxPlansPerReconcile {
+		upcoming, needed := predict(p.Observation, time.Now(), p.PlannerConfig(), declared)
+		if len(needed) == 0 {
+			return upcoming, nil
+		}
+		if err := p.LookUpChildren(ctx, planner.Plan{Results: needed}); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// cachedDeclarations returns a function that reads a TaskRun's result declarations from the cache,
+// once. A TaskRun stores its Task before it creates its pod.
+func cachedDeclarations(p *pipelinerun.Pass) declaredResults {
+	read := map[string][]crds.TaskResult{}
+	return func(name string) []crds.TaskResult {
+		results, ok := read[name]
+		if ok {
+			return results
+		}
+		if run, _, err := p.Caches().TaskRun(p.Named(name)); err == nil && run.Status.TaskSpec != nil {
+			results = run.Status.TaskSpec.Results
+		}
+		read[name] = results
+		return results
+	}
+}

@@ -1,0 +1,85 @@
+package pipelinerun
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/internal/engine/resolution"
+	"millrace/reconcile"
+	"millrace/reconcile/call"
+)
+
+// Parts are the dependencies of a Reconciler. The released type pipelinerun.Parts describes them.
+type Parts struct {
+	API               API
+	Caches            Caches
+	Gate              call.Gate
+	Recorder          call.Recorder
+	Trace             Trace
+	Settings          func(*Config)
+	Resolution        resolution.Hooks
+	ConcurrentCancels int
+}
+
+// API is the one client that the reconciler and the features use. The interfaces in it are released, because a
+// caller may supply its own implementations. Do not add another.
+type API struct {
+	Client
+
+	// Each of these may be nil.
+	Objects ObjectClient
+	Pins    PinClient
+	Reuse   ReuseClient
+	Core    rest.Interface // New sets it if the Client is or embeds an *APIClient
+}
+
+// Caches are the informer caches that a reconcile reads. Each getter returns a private copy,
+// false if the object does not exist, or an error if it cannot be decoded.
+type Caches struct {
+	PipelineRun func(types.NamespacedName) (crds.PipelineRun, bool, error)
+	Head        func(types.NamespacedName) (Head, bool, error)
+	Known       func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
+	Pipeline    func(types.NamespacedName) (crds.Pipeline, bool, error)
+	Task        func(types.NamespacedName) (crds.Task, bool, error)
+	TaskRun     func(types.NamespacedName) (crds.TaskRun, bool, error)
+	CustomRun   func(types.NamespacedName) (crds.CustomRun, bool, error)
+	Children    []Children
+
+	// ServiceAccount supplies the default annotations of a namespace. Optional.
+	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
+
+	// The Gate uses these three caches to delay a reconcile until they show this process's writes.
+	PipelineRuns reconcile.Cache
+	TaskRuns     reconcile.Cache
+	CustomRuns   reconcile.Cache
+}
+
+func (c *Caches) cacheForKind(kind string) reconcile.Cache {
+	switch kind {
+	case crds.KindCustomRun:
+		return c.CustomRuns
+	case crds.KindPipelineRun:
+		return c.PipelineRuns
+	default:
+		return c.TaskRuns
+	}
+}
+
+// Head is the subset of a PipelineRun that is decoded as a fallback if the whole object is
+// malformed.
+type Head struct {
+	metav1.ObjectMeta `json:"metadata"`
+
+	Spec struct {
+		ManagedBy *string                    `json:"managedBy"`
+		Status    crds.PipelineRunSpecStatus `json:"status"`
+	} `json:"spec"`
+	Status struct {
+		StartTime       *metav1.Time                `json:"startTime"`
+		Conditions      crds.Conditions             `json:"conditions"`
+		ChildReferences []crds.ChildStatusReference `json:"childReferences"`
+	} `json:"status"`
+}

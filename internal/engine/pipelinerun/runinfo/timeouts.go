@@ -1,0 +1,88 @@
+package runinfo
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/pure"
+	"millrace/internal/engine/frozen"
+)
+
+// Timeouts are the time limits of a run. Zero means no limit.
+type Timeouts struct{ Pipeline, Tasks, Finally time.Duration }
+
+// TimeoutsOf returns a run's timeouts. If only one of the tasks and finally timeouts is set, the
+// other is the remainder of the pipeline timeout.
+func TimeoutsOf(run *crds.PipelineRun, defaultTimeout time.Duration) Timeouts {
+	t := Timeouts{Pipeline: frozen.Timeout(run.Status.Annotations, run.Status.PipelineSpec != nil, defaultTimeout)}
+	given := run.Spec.Timeouts
+	if given == nil {
+		return t
+	}
+	if given.Pipeline != nil {
+		t.Pipeline = given.Pipeline.Duration
+	}
+	t.Tasks = timeoutOrRemainder(given.Tasks, given.Finally, t.Pipeline)
+	t.Finally = timeoutOrRemainder(given.Finally, given.Tasks, t.Pipeline)
+	return t
+}
+
+func timeoutOrRemainder(explicit, other *metav1.Duration, total time.Duration) time.Duration {
+	switch {
+	case explicit != nil:
+		return explicit.Duration
+	case other != nil && other.Duration > 0 && total > 0:
+		return total - other.Duration
+	default:
+		return 0
+	}
+}
+
+// Expired records which of a run's timeouts have expired.
+type Expired struct{ Pipeline, Tasks, Finally bool }
+
+// Expired returns the timeouts that have expired by now.
+func (t Timeouts) Expired(status *crds.PipelineRunStatus, now time.Time) Expired {
+	return Expired{
+		Pipeline: HasElapsed(status.StartTime, t.Pipeline, now),
+		Tasks:    HasElapsed(status.StartTime, t.Tasks, now),
+		Finally:  HasElapsed(status.FinallyStartTime, t.Finally, now),
+	}
+}
+
+// PassedDeadline returns the earliest deadline of a finally task, or of another task, and whether it has passed by now.
+// The other tasks have met their deadline if the finally tasks started before it.
+func (t Timeouts) PassedDeadline(status *crds.PipelineRunStatus, final bool, now time.Time) (deadline time.Time, passed bool) {
+	consider := func(start *metav1.Time, limit time.Duration) {
+		if HasElapsed(start, limit, now) && (!passed || start.Add(limit).Before(deadline)) {
+			deadline, passed = start.Add(limit), true
+		}
+	}
+	consider(status.StartTime, t.Pipeline)
+	if final {
+		consider(status.FinallyStartTime, t.Finally)
+		return deadline, passed
+	}
+	consider(status.StartTime, t.Tasks)
+	return deadline, passed && (status.FinallyStartTime == nil || !status.FinallyStartTime.Time.Before(deadline))
+}
+
+// UntilNext returns the time until the next timeout expires, or zero if none will.
+func (t Timeouts) UntilNext(status *crds.PipelineRunStatus, now time.Time) (wait time.Duration) {
+	consider := func(start *metav1.Time, limit time.Duration) {
+		if !start.IsZero() && limit > 0 && now.Before(start.Add(limit)) {
+			wait = pure.Soonest(wait, max(time.Millisecond, start.Add(limit).Sub(now)))
+		}
+	}
+	consider(status.StartTime, t.Pipeline)
+	consider(status.StartTime, t.Tasks)
+	consider(status.FinallyStartTime, t.Finally)
+	return wait
+}
+
+// HasElapsed reports whether limit has passed since start. It is false if either is unset.
+func HasElapsed(start *metav1.Time, limit time.Duration, now time.Time) bool {
+	return !start.IsZero() && limit > 0 && !now.Before(start.Add(limit))
+}

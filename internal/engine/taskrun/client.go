@@ -1,0 +1,245 @@
+package taskrun
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
+	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/taskrun/layout"
+	"millrace/reconcile/call"
+)
+
+// APIClient implements Client with a REST client. It ignores Retry-After and never retries, because
+// a retry would block a worker; the work queue applies the backoff.
+type APIClient struct {
+	tektonClient rest.Interface
+	coreClient   rest.Interface
+}
+
+var _ Client = (*APIClient)(nil)
+
+// NewAPIClient returns an APIClient for tekton.dev/v1 and the core group. core may use protobuf.
+func NewAPIClient(tekton rest.Interface, core typedcorev1.CoreV1Interface) *APIClient {
+	return &APIClient{tektonClient: tekton, coreClient: core.RESTClient()}
+}
+
+// GetTaskRun reads a TaskRun.
+func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
+	return call.Get[crds.TaskRun](ctx, c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name), crds.KindTaskRun)
+}
+
+// GetTask reads a Task.
+func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
+	return call.Get[crds.Task](ctx, c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourceTasks).Name(key.Name), crds.KindTask)
+}
+
+// GetStepAction reads a StepAction, which has a different API version from the other kinds.
+func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {
+	return call.Get[crds.StepAction](ctx, c.tektonClient.Get().AbsPath("apis", crds.Group, crds.VersionStepActions,
+		"namespaces", key.Namespace, crds.ResourceStepActions, key.Name), crds.KindStepAction)
+}
+
+// GetRequest reads a ResolutionRequest.
+func (c *APIClient) GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
+	return call.Get[crds.ResolutionRequest](ctx, c.tektonClient.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
+}
+
+// CreateRequest creates a ResolutionRequest.
+func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error {
+	raw, err := json.Marshal(request)
+	if err != nil {
+		return fmt.Errorf("encode ResolutionRequest: %w", err)
+	}
+	_, err = call.Write(ctx, c.tektonClient.Post().AbsPath(resolution.RequestPath(request.Namespace, "")).SetHeader("Content-Type", "application/json"), raw)
+	return err
+}
+
+// PatchTaskRun patches a TaskRun's metadata or spec.
+func (c *APIClient) PatchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
+	return c.patchTaskRun(ctx, key, patch)
+}
+
+// PatchTaskRunStatus patches a TaskRun's status subresource.
+func (c *APIClient) PatchTaskRunStatus(ctx context.Context, key types.NamespacedName, patch []byte) (string, error) {
+	return c.patchTaskRun(ctx, key, patch, "status")
+}
+
+func (c *APIClient) patchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte, subresource ...string) (string, error) {
+	return call.Write(ctx, c.tektonClient.Patch(types.MergePatchType).Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name).
+		SubResource(subresource...), patch)
+}
+
+// GetPod reads a pod.
+func (c *APIClient) GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error) {
+	pod := &corev1.Pod{}
+	return pod, c.podRequest(c.coreClient.Get(), key).Do(ctx).Into(pod)
+}
+
+// GetServiceAccount reads a ServiceAccount.
+func (c *APIClient) GetServiceAccount(ctx context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error) {
+	account := &corev1.ServiceAccount{}
+	return account, c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("serviceaccounts").Name(key.Name).Do(ctx).Into(account)
+}
+
+// GetSecret reads a Secret.
+func (c *APIClient) GetSecret(ctx context.Context, key types.NamespacedName) (*corev1.Secret, error) {
+	secret := &corev1.Secret{}
+	return secret, c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
+}
+
+// ReadLog reads a container's log.
+func (c *APIClient) ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error) {
+	return call.Body(c.podRequest(c.coreClient.Get(), pod).SubResource("log").Param("container", container).
+		Param("limitBytes", strconv.FormatInt(limit, 10)).Do(ctx))
+}
+
+// Warning returns the latest warning event for an object.
+func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID) (string, error) {
+	events := &corev1.EventList{}
+	err := c.coreClient.Get().MaxRetries(0).Namespace(namespace).Resource("events").
+		Param("fieldSelector", "involvedObject.uid="+string(uid)+",type="+corev1.EventTypeWarning).Do(ctx).Into(events)
+	if err != nil || len(events.Items) == 0 {
+		return "", err
+	}
+	last := slices.MaxFunc(events.Items, func(a, b corev1.Event) int { return eventTime(a).Compare(eventTime(b)) })
+	return last.Reason + ": " + last.Message, nil
+}
+
+// eventTime returns when an event was last observed, for both the old and the new event format.
+func eventTime(e corev1.Event) time.Time {
+	switch {
+	case e.Series != nil:
+		return e.Series.LastObservedTime.Time
+	case !e.LastTimestamp.IsZero():
+		return e.LastTimestamp.Time
+	default:
+		return e.EventTime.Time
+	}
+}
+
+// CreatePod creates a pod. If the pod is large, a second request shortens its managedFields.
+func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
+	created := &corev1.Pod{}
+	err := c.coreClient.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
+	if err == nil {
+		c.disownImmutableFields(ctx, created)
+	}
+	return created, err
+}
+
+// HasClaim reports whether a PVC exists and is not being deleted.
+func (c *APIClient) HasClaim(ctx context.Context, key types.NamespacedName) (bool, error) {
+	claim := &corev1.PersistentVolumeClaim{}
+	err := c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
+	if apierrors.IsNotFound(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("get PersistentVolumeClaim: %w", err)
+	}
+	return claim.DeletionTimestamp == nil, nil
+}
+
+// CreateClaim creates a PersistentVolumeClaim.
+func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+	return c.coreClient.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
+}
+
+// DeletePod deletes a pod with the grace period from the pod's spec.
+func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) (string, error) {
+	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
+	if version != "" {
+		options.Preconditions.ResourceVersion = &version
+	}
+	result := c.podRequest(c.coreClient.Delete(), key).Body(options).Do(ctx)
+	if err := result.Error(); version != "" && apierrors.IsConflict(err) {
+		return "", err
+	}
+	return podResourceVersion(result)
+}
+
+// StopPod lowers activeDeadlineSeconds, so the kubelet kills the containers and keeps the logs.
+func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
+	return c.patchPod(ctx, key, map[string]any{
+		"metadata": map[string]any{"uid": uid},
+		"spec":     map[string]any{"activeDeadlineSeconds": layout.StopDeadline},
+	})
+}
+
+// MarkPodReady implements ReadyMarker.
+func (c *APIClient) MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
+	return c.patchPod(ctx, key, map[string]any{
+		"metadata": map[string]any{"uid": uid, "annotations": map[string]string{layout.AnnotationReady: layout.ReadyValue}},
+	})
+}
+
+func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, mergePatch map[string]any) (string, error) {
+	patch, err := json.Marshal(mergePatch)
+	if err != nil {
+		return "", fmt.Errorf("encode patch: %w", err)
+	}
+	result := c.podRequest(c.coreClient.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
+	if err := result.Error(); apierrors.IsConflict(err) {
+		return "", err // report the conflict: the patch was not applied, and the pod may still need it
+	}
+	return podResourceVersion(result)
+}
+
+// podResourceVersion returns the resource version in a response, or "" if the pod no longer exists.
+func podResourceVersion(result rest.Result) (string, error) {
+	object, err := result.Get()
+	if pod, ok := object.(*corev1.Pod); err == nil && ok {
+		return pod.ResourceVersion, nil
+	}
+	return "", call.UnlessGone(err)
+}
+
+func (c *APIClient) podRequest(request *rest.Request, key types.NamespacedName) *rest.Request {
+	return request.MaxRetries(0).Namespace(key.Namespace).Resource("pods").Name(key.Name)
+}
+
+// AdoptPod implements Adopter.
+func (c *APIClient) AdoptPod(ctx context.Context, key types.NamespacedName, patch []byte) (*corev1.Pod, error) {
+	pod := &corev1.Pod{}
+	return pod, c.podRequest(c.coreClient.Patch(types.MergePatchType), key).Body(patch).Do(ctx).Into(pod)
+}
+
+// DiscardPod implements Adopter.
+func (c *APIClient) DiscardPod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) error {
+	options := &metav1.DeleteOptions{GracePeriodSeconds: new(int64(0)), Preconditions: &metav1.Preconditions{UID: &uid, ResourceVersion: &version}}
+	return c.podRequest(c.coreClient.Delete(), key).Body(options).Do(ctx).Error()
+}
+
+// GetBoundVolume implements VolumeClient.
+func (c *APIClient) GetBoundVolume(ctx context.Context, key types.NamespacedName) (*corev1.PersistentVolume, error) {
+	claim, volume := &corev1.PersistentVolumeClaim{}, &corev1.PersistentVolume{}
+	err := c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
+	if err != nil || claim.Spec.VolumeName == "" {
+		return volume, err
+	}
+	return volume, c.coreClient.Get().MaxRetries(0).Resource("persistentvolumes").Name(claim.Spec.VolumeName).Do(ctx).Into(volume)
+}
+
+// GetPipelineRunMetadata implements CacheClient.
+func (c *APIClient) GetPipelineRunMetadata(ctx context.Context, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
+	request := c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourcePipelineRuns).Name(key.Name)
+	return call.Get[metav1.PartialObjectMetadata](ctx, request, crds.KindPipelineRun)
+}
+
+// MergeRequestStatus implements CacheClient.
+func (c *APIClient) MergeRequestStatus(ctx context.Context, key types.NamespacedName, patch []byte) error {
+	_, err := call.Write(ctx, c.tektonClient.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(key.Namespace, key.Name), "status"), patch)
+	return err
+}

@@ -1,0 +1,83 @@
+package taskrun
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/crds"
+	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/pod"
+)
+
+// A Feature attaches an optional feature to the reconciler. Package features lists them. A hook may be nil.
+type Feature struct {
+	Plan plan.Feature // holds a run, and reads a pod's report
+	Pod  pod.Feature  // adds to a pod
+
+	// The remaining hooks may call the API server. They pass what they read to the pure hooks in Pass.Notes.
+
+	// Observe is called after the run and its pod are read. If held is true, the feature's Hold must apply, and nothing more is read.
+	Observe func(context.Context, *Pass) (held bool, err error)
+	// ObservePodInputs is called after the task is loaded, if the attempt has no pod.
+	ObservePodInputs func(context.Context, *Pass) error
+	// BeforePodStarts is called just before a pod can run the steps. If replan is true, the pod is not started.
+	BeforePodStarts func(context.Context, *Pass, *corev1.Pod) (replan bool, err error)
+	// Rejected is called after the API server has rejected a pod. It returns true if the next pod will lack the feature's addition.
+	Rejected func(*Pass, *corev1.Pod, error) bool
+	// Completed is called after this process has stored a run's completion.
+	Completed func(*crds.TaskRun)
+}
+
+// An Action is a feature's own step in a plan. If replan is true, the rest of the plan is dropped.
+type Action interface {
+	plan.Action
+	Perform(context.Context, *Pass) (replan bool, err error)
+}
+
+// DryRun returns a Pass for a run that does not exist. The caller may observe and plan, but not act.
+func (r *Reconciler) DryRun(run *crds.TaskRun) *Pass {
+	p := r.newPass(runKey(run))
+	p.Run, p.DryRun, p.store = run, true, &runStore{}
+	return p
+}
+
+// BeforePodStarts calls that hook of each feature.
+func (p *Pass) BeforePodStarts(ctx context.Context, pod *corev1.Pod) (replan bool, err error) {
+	for _, f := range p.r.features {
+		if f.BeforePodStarts != nil {
+			if replan, err := f.BeforePodStarts(ctx, p, pod); replan || err != nil {
+				return replan, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// Named returns the key of an object in the run's namespace.
+func (p *Pass) Named(name string) types.NamespacedName {
+	return types.NamespacedName{Namespace: p.Key.Namespace, Name: name}
+}
+
+// Event emits a Kubernetes event about the run.
+func (p *Pass) Event(eventType, reason, message string) {
+	if !p.DryRun {
+		p.r.runClient.Event(p.Run, eventType, reason, message)
+	}
+}
+
+// WrotePod makes the next reconcile wait until the pod cache has this resource version.
+func (p *Pass) WrotePod(version string) { p.r.parts.Gate.Wrote(p.Key, p.r.parts.Caches.Pods, version) }
+
+// CheckStillActive returns a Conflict if the run has completed or was deleted since this reconcile read it.
+func (p *Pass) CheckStillActive() error { return p.r.inFlight.Check(p.Key, p.Run.UID) }
+
+// SyncMemory records whether the observed pod has started, and adds what the reconciler remembers to the observation.
+func (p *Pass) SyncMemory() { p.store.syncObservation(p.Key, p) }
+
+// Keep adds a note to Kept, for this reconcile and for later ones while the run has a pod.
+func (p *Pass) Keep(note any) {
+	p.Kept.Put(note)
+	p.store.updateActiveState(p.Key, func(a *activeRun) { a.kept = p.Kept })
+}

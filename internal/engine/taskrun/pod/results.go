@@ -1,0 +1,80 @@
+package pod
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/api/validation"
+	"millrace/internal/engine/taskrun/layout"
+)
+
+// needsResultsSidecar reports whether the pod needs a sidecar that logs results or artifacts.
+func (b podBuilder) needsResultsSidecar() bool {
+	return b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
+}
+
+func hasResults(spec *crds.TaskSpec) bool {
+	return len(spec.Results) > 0 || slices.ContainsFunc(spec.Steps, func(step crds.Step) bool { return len(step.Results) > 0 })
+}
+
+func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Container) corev1.Container {
+	wait := make([]string, 0, len(b.Spec.Steps))
+	args := []string{"results", "-steps", b.joinedStepContainerNames()}
+	for i, step := range b.Spec.Steps {
+		wait = append(wait, stepRunDir(i)+"/out")
+		for _, name := range stepResultNames(step) {
+			args = append(args, "-step_result", layout.StepContainer(step, i)+"/"+name)
+		}
+	}
+	args = append(args, "-wait_file", strings.Join(wait, ","),
+		"-results", strings.Join(taskResultNames(b.Spec), ","), layout.MaxSizeFlag, strconv.Itoa(b.Config.MaxResultSize))
+	if b.Config.Artifacts {
+		args = append(args, "-artifacts")
+	}
+	return corev1.Container{
+		Name:            layout.ResultsSidecarName,
+		Image:           b.Config.EntrypointImage,
+		ImagePullPolicy: b.Config.EntrypointPullPolicy,
+		WorkingDir:      "/",
+		Command:         []string{EntrypointPathInImage},
+		Args:            args,
+		SecurityContext: b.securityContext(template),
+		Resources:       b.Config.ResourcesFor(layout.ResultsSidecarName, corev1.ResourceRequirements{}),
+		VolumeMounts:    append(b.RunVolumeMounts(), b.outputMounts(lastStep)...),
+	}
+}
+
+const artifactsDir = "/tekton/artifacts"
+
+// outputMounts returns read-only copies of a step's results mount and artifacts mount, for the results sidecar. They are
+// copied from the step, because a workspace may be mounted at those paths instead of the usual volume.
+func (b podBuilder) outputMounts(step corev1.Container) (mounts []corev1.VolumeMount) {
+	for _, mount := range step.VolumeMounts {
+		if dir := validation.InContainer(mount.MountPath); dir == crds.PathResults || dir == artifactsDir && b.Config.Artifacts {
+			mount.ReadOnly = true
+			mounts = append(mounts, mount)
+		}
+	}
+	return mounts
+}
+
+// writesArtifacts reports whether the task mentions the path of an artifacts file.
+func (b podBuilder) writesArtifacts() bool {
+	if !b.Config.Artifacts {
+		return false
+	}
+	raw, err := json.Marshal(b.Spec)
+	return err != nil || strings.Contains(string(raw), layout.ArtifactsFile)
+}
+
+func (b podBuilder) artifacts() (a Addition) {
+	if b.Config.Artifacts {
+		a.Steps = slices.Repeat([]StepAddition{{Flags: []string{"-artifacts"}}}, len(b.Spec.Steps))
+	}
+	return a
+}

@@ -1,0 +1,271 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/engine/taskrun/failure"
+	"millrace/internal/engine/taskrun/layout"
+)
+
+// GracePeriods limit how long a container may fail to start before its run fails.
+type GracePeriods struct{ ImagePull, CreateContainer time.Duration }
+
+// The kubelet's reasons for a waiting container.
+const (
+	reasonConfigError      = "CreateContainerConfigError"
+	reasonCreateError      = "CreateContainerError"
+	reasonRunError         = "RunContainerError"
+	reasonPullBackOff      = "ImagePullBackOff"
+	reasonInvalidImageName = "InvalidImageName"
+)
+
+// A stuckContainer describes a waiting container that cannot start.
+type stuckContainer struct {
+	containerKind string // "step", "sidecar" or "init container"
+	name          string // the container's name without the step- or sidecar- prefix
+	image         string
+	reason        string
+	message       string
+}
+
+// stuckContainers returns the containers whose waiting reason indicates a problem, steps first.
+func stuckContainers(pod *corev1.Pod) []stuckContainer {
+	var waitingList []stuckContainer
+	add := func(kind, name string, status corev1.ContainerStatus) {
+		waiting := status.State.Waiting
+		if waiting != nil && waiting.Reason != "" && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
+			waitingList = append(waitingList, stuckContainer{kind, name, imageFromSpec(pod, status), waiting.Reason, waiting.Message})
+		}
+	}
+	for _, status := range stepStatuses(pod) {
+		add("step", strings.TrimPrefix(status.Name, layout.StepPrefix), status)
+	}
+	if !PodStarted(pod) || IsPending(pod) { // once the steps have started, a waiting sidecar is only restarting, so ignore it
+		for _, status := range sidecarStatuses(pod) {
+			add("sidecar", strings.TrimPrefix(status.Name, layout.SidecarPrefix), status)
+		}
+	}
+	for _, status := range InitContainerStatuses(pod) {
+		if step := stepOfInitializer(pod, status); step != "" {
+			add("step", step, status)
+		} else {
+			add("init container", status.Name, status)
+		}
+	}
+	return waitingList
+}
+
+// stepOfInitializer takes the status of an init container that creates working directories, and returns the name of the first step with the same
+// image. It returns "" for any other container. Errors name that step, because the user can edit the step but not the init container.
+func stepOfInitializer(pod *corev1.Pod, status corev1.ContainerStatus) string {
+	image := imageFromSpec(pod, status)
+	for _, c := range pod.Spec.Containers {
+		if strings.HasPrefix(status.Name, layout.WorkingDirInitializer) && layout.IsStep(c.Name) && c.Image == image {
+			return strings.TrimPrefix(c.Name, layout.StepPrefix)
+		}
+	}
+	return ""
+}
+
+// imageFromSpec returns the image from the pod's spec, because the status lacks it after a failed pull.
+func imageFromSpec(pod *corev1.Pod, status corev1.ContainerStatus) string {
+	for _, containers := range [][]corev1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
+		for _, container := range containers {
+			if container.Name == status.Name {
+				return container.Image
+			}
+		}
+	}
+	return status.Image
+}
+
+func (w stuckContainer) isPullError() bool {
+	switch w.reason {
+	case reasonPullBackOff, reasonInvalidImageName, "ErrImagePull", "ErrImageNeverPull", "ImageInspectError", "RegistryUnavailable":
+		return true
+	default:
+		return false
+	}
+}
+
+// gracePeriod returns how long the container may wait before the run fails. ok is false if there is
+// no limit, because the kubelet may recover.
+func (w stuckContainer) gracePeriod(periods GracePeriods) (grace time.Duration, ok bool) {
+	switch w.reason {
+	case reasonInvalidImageName, "ErrImageNeverPull":
+		return 0, true
+	case reasonPullBackOff:
+		return periods.ImagePull, true
+	case reasonCreateError:
+		return periods.CreateContainer, true
+	case reasonConfigError:
+		if strings.Contains(w.message, "context deadline exceeded") {
+			return periods.CreateContainer, true
+		}
+		// "failed to sync" is transient: the kubelet has not fetched a Secret yet.
+		return 0, !strings.Contains(w.message, "failed to sync")
+	default:
+		return 0, false
+	}
+}
+
+func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
+	switch {
+	case w.isPullError():
+		return failure.Newf(crds.TaskRunReasonImagePullFailed,
+			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`,
+			w.containerKind, w.name, run.Name, w.image, w.message)
+	case w.reason == reasonConfigError:
+		return failure.Newf(crds.TaskRunReasonCreateContainerConfigError,
+			"Failed to create pod due to config error: %s %q: %s", w.containerKind, w.name, w.message)
+	default:
+		return failure.Newf(crds.TaskRunReasonPodCreationFailed,
+			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s."`, w.containerKind, w.name, run.Name, w.message)
+	}
+}
+
+// StartFailure returns an error for the first container that has exceeded its grace period.
+// Otherwise failAt is when the earliest grace period ends, or zero.
+func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods GracePeriods) (failed *failure.Error, failAt time.Time) {
+	since := cmp.Or(pod.Status.StartTime, &pod.CreationTimestamp).Time
+	if start := run.Status.StartTime; layout.WasAdopted(pod) && start != nil && start.After(since) {
+		since = start.Time
+	}
+	for _, w := range stuckContainers(pod) {
+		grace, ok := w.gracePeriod(periods)
+		if !ok {
+			continue
+		}
+		deadline := since.Add(grace)
+		if grace == 0 || !now.Before(deadline) {
+			return w.asFailure(run), time.Time{}
+		}
+		if failAt.IsZero() || deadline.Before(failAt) {
+			failAt = deadline
+		}
+	}
+	return nil, failAt
+}
+
+// PendingCondition returns the condition for a pending pod. abnormal is false for a normal startup.
+func PendingCondition(pod *corev1.Pod) (condition crds.Condition, abnormal bool) {
+	if exceedsNodeResources(pod) {
+		return InProgress(crds.TaskRunReasonExceededNodeResources, "TaskRun Pod exceeded available resources"), true
+	}
+	if slices.ContainsFunc(stuckContainers(pod), stuckContainer.isPullError) {
+		return InProgress(crds.TaskRunReasonPullImageFailed, waitingMessage(pod)), true
+	}
+	return InProgress(crds.TaskRunReasonPending, waitingMessage(pod)), false
+}
+
+func exceedsNodeResources(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Reason == corev1.PodReasonUnschedulable && strings.Contains(c.Message, "Insufficient")
+	})
+}
+
+func waitingMessage(pod *corev1.Pod) string {
+	for _, w := range stuckContainers(pod) {
+		if w.message != "" {
+			return fmt.Sprintf("build step %q is pending with reason %q", w.containerName(), w.message)
+		}
+	}
+	for _, condition := range pod.Status.Conditions {
+		if condition.Status != corev1.ConditionTrue {
+			return fmt.Sprintf("pod status %q:%q; message: %q", condition.Type, condition.Status, condition.Message)
+		}
+	}
+	return cmp.Or(pod.Status.Message, "Pending")
+}
+
+func (w stuckContainer) containerName() string {
+	switch w.containerKind {
+	case "step":
+		return layout.StepPrefix + w.name
+	case "sidecar":
+		return layout.SidecarPrefix + w.name
+	default:
+		return w.name
+	}
+}
+
+// LacksWaitingReason reports whether a scheduled pod's status does not say why it is pending. The
+// kubelet reports volume and network problems only in events.
+func LacksWaitingReason(pod *corev1.Pod) bool {
+	return pod.Spec.NodeName != "" && !slices.ContainsFunc(stuckContainers(pod), func(w stuckContainer) bool { return w.message != "" })
+}
+
+// UnschedulableMessage returns the scheduler's message for an unscheduled pod, or "".
+func UnschedulableMessage(pod *corev1.Pod) string {
+	condition, _ := find(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
+	})
+	return condition.Message
+}
+
+// ScheduledAt returns when the pod was assigned to a node, or the zero time.
+func ScheduledAt(pod *corev1.Pod) time.Time {
+	condition, _ := find(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue
+	})
+	return condition.LastTransitionTime.Time
+}
+
+// UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
+func UsesImageVolume(pod *corev1.Pod) bool {
+	bin, _ := find(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume })
+	return bin.Image != nil
+}
+
+// ImageVolumeFailure returns why the entrypoint's image volume keeps the pod from starting, or "".
+// A container runtime without image volumes fails to create the container, or starts it without the
+// mount. A kubelet without the feature reports the problem only in an event.
+func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) string {
+	switch {
+	case PodStarted(pod):
+		return ""
+	case ImageVolumeWasStripped(pod):
+		return "admission removed the image source of volume " + layout.BinVolume
+	case !UsesImageVolume(pod):
+		return ""
+	case strings.Contains(warningEvent, `"`+layout.BinVolume+`" err=no volume plugin matched`):
+		return warningEvent
+	}
+	for _, w := range stuckContainers(pod) {
+		pullsEntrypoint := w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage)
+		if w.reason == reasonCreateError || w.reason == reasonRunError || pullsEntrypoint {
+			return w.reason + ": " + w.message
+		}
+	}
+	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod), InitContainerStatuses(pod)) {
+		if t := lastTermination(status); t != nil && !ranBeforeTerminating(t) && strings.Contains(t.Message, layout.Entrypoint) {
+			return t.Reason + ": " + t.Message
+		}
+	}
+	return ""
+}
+
+// ImageVolumeWasStripped reports whether admission removed the source of the entrypoint's image
+// volume. The API server then defaults the volume to an emptyDir, which no init container fills.
+func ImageVolumeWasStripped(pod *corev1.Pod) bool {
+	fills := func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == layout.BinVolume && !m.ReadOnly })
+	}
+	return !slices.ContainsFunc(pod.Spec.InitContainers, fills) &&
+		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume && v.EmptyDir != nil })
+}
+
+// StuckReason returns the waiting reason of the first container that cannot start, or "".
+func StuckReason(pod *corev1.Pod) string {
+	if stuck := stuckContainers(pod); len(stuck) > 0 {
+		return stuck[0].reason
+	}
+	return ""
+}
