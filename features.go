@@ -8,8 +8,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/manager"
+	"millrace/internal/engine/features"
 	"millrace/internal/engine/features/prestart"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/taskrun"
 	"millrace/workqueue"
 )
 
@@ -38,7 +39,7 @@ func (a *app) addPrestart() {
 		TaskRunQueue: a.taskRunController.queue, PipelineRunQueue: a.pipelineRunController.queue,
 		Client: prestart.APIClient{Core: a.API.Core},
 		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
-			return a.taskRunReconciler.WaitingPod(ctx, run)
+			return features.WaitingPod(ctx, a.taskRunReconciler, run)
 		},
 		Count:     a.Metrics.Prestart(),
 		Recorder:  a.API.Recorder,

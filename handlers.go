@@ -12,7 +12,7 @@ import (
 	"millrace/indexer"
 	"millrace/internal/controller/runs"
 	"millrace/internal/engine/features/prestart"
-	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/pipelinerun"
 	"millrace/predicate"
 	"millrace/wire"
 )

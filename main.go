@@ -46,8 +46,8 @@ import (
 	"millrace/internal/controller/shard"
 	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/features/prestart"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 	"millrace/predicate"
 	"millrace/reconcile"
 	"millrace/reflector"
@@ -246,7 +246,7 @@ func (a *app) watchTaskRuns(succeeded wire.Facet) {
 // watchCustomRuns enqueues only the owning PipelineRun. Other controllers run CustomRuns.
 func (a *app) watchCustomRuns() {
 	const resource = crds.ResourceCustomRuns
-	a.customRunFacets = pipelinerun.CustomRunFacets()
+	a.customRunFacets = pipelinerun.TaskRunFacets()
 	a.customRuns = a.watch(a.API.TektonBeta, resource, reflector.Config{
 		Kind: crds.KindCustomRun, Format: wire.JSON, Facets: a.customRunFacets.List(), LabelSelector: a.ownSelector(""),
 	})

@@ -22,7 +22,7 @@ import (
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/runs"
-	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/pipelinerun"
 	"millrace/wire"
 )
 
@@ -393,7 +393,7 @@ func TestEventPredicatesDetectRunningTaskRunOfCompletedPipelineRun(t *testing.T)
 	s := &app{activePipelineRuns: runs.NewActive(pipelineRuns, wire.NewFacet("status.conditions[type=Succeeded].status"))}
 	s.pipelineRunReconciler = pipelinerun.New(pipelinerun.Config{}, pipelinerun.Parts{Caches: pipelinerun.Caches{
 		Children: []pipelinerun.Children{pipelinerun.TaskRunsOf(taskRuns, facets)},
-	}})
+	}}, nil)
 	for name, status := range map[string]string{"ended": "False", "goes-on": "Unknown"} {
 		addToCache(pipelineRuns, scan(name, "", status))
 		addToCache(taskRuns, scan("goes-on-of-"+name, name, "Unknown"))

@@ -8,9 +8,10 @@ import (
 	"millrace/indexer"
 	"millrace/internal/controller/config"
 	"millrace/internal/engine/coschedule"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/features"
+	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/taskrun"
 	"millrace/internal/remote/trust"
 	"millrace/workqueue"
 )
@@ -72,11 +73,9 @@ func (a *app) addTaskRunWorkers() {
 		Settings: func(cfg *taskrun.Config) { a.API.Settings.Now().TaskRuns(cfg) },
 
 		Resolution: a.resolutionHooks(c),
-		Groups:     &a.concurrencyGroups,
 
 		SidecarPolicyInstalled: a.SidecarPolicyInstalled,
-		CountCaches:            a.Metrics.BuildCaches(),
-	})
+	}, features.ForTaskRuns(features.Parts{Groups: &a.concurrencyGroups, CountCaches: a.Metrics.BuildCaches()}))
 	a.OnStepDown(a.taskRunReconciler.StepDown)
 	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
 		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
@@ -109,22 +108,16 @@ func (a *app) addPipelineRunWorkers() {
 
 			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.serviceAccounts.Indexer).Get,
 		},
-		Client:   a.Tracer.Children(client),
+		API:      pipelinerun.API{Client: a.Tracer.Children(client), Objects: client, Pins: client, Reuse: client},
 		Gate:     c.gate,
 		Recorder: a.API.Recorder,
 		Trace:    c.hooks.PipelineRuns(a.activePipelineRuns),
 		Settings: func(cfg *pipelinerun.Config) { a.API.Settings.Now().PipelineRuns(cfg) },
 
 		Resolution: a.resolutionHooks(c),
-		Groups:     &a.concurrencyGroups,
-		Objects:    client,
-		Pins:       client,
-		Reuse:      client,
-		Prestart:   a.waitingPods,
 
-		RegistryLacks:     a.RegistryLacks,
 		ConcurrentCancels: 16,
-	})
+	}, features.ForPipelineRuns(features.Parts{Groups: &a.concurrencyGroups, Prestart: a.waitingPods, RegistryLacks: a.RegistryLacks}))
 	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)
 	a.OnStepDown(a.pipelineRunReconciler.StepDown)
 	a.addWorkers(c, a.waitingPods.Wrap(a.pipelineRunReconciler.Reconcile), a.activePipelineRuns,

@@ -19,7 +19,8 @@ func TestReadyzMessagesInDocsExist(t *testing.T) {
 	for _, file := range []string{
 		"internal/controller/manager/serve.go", "internal/controller/manager/settings.go", "internal/controller/manager/startup.go",
 		"internal/controller/manager/webhook.go", "internal/controller/manager/sharding.go",
-		"internal/controller/shard/leader.go", "internal/controller/shard/shard.go", "internal/controller/shard/status.go", "internal/controller/webhook/certificate/keeper.go",
+		"internal/controller/shard/leader.go", "internal/controller/shard/shard.go", "internal/controller/shard/status.go",
+		"internal/controller/webhook/certificate/keeper.go",
 	} {
 		source, err := os.ReadFile("../../" + file)
 		if err != nil {

@@ -18,7 +18,8 @@ var (
 // whose comment starts with "Guarantee N:".
 func TestEachDocumentedGuaranteeHasATest(t *testing.T) {
 	code := sources(t, ".go")
-	stages := []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", "shard", "informer", "crcache"}
+	const shard = "internal/controller/shard"
+	stages := []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", shard, "informer", "crcache"}
 	for _, stage := range stages {
 		doc := code[stage+"/doc.go"]
 		documented, tested := map[string]bool{}, map[string]bool{}
@@ -26,7 +27,7 @@ func TestEachDocumentedGuaranteeHasATest(t *testing.T) {
 			documented[match[1]] = true
 		}
 		for name, text := range code {
-			inStage := strings.HasPrefix(name, stage+"/") || stage == "shard" && strings.HasPrefix(name, "internal/controller/leader/")
+			inStage := strings.HasPrefix(name, stage+"/") || stage == shard && strings.HasPrefix(name, "internal/controller/leader/")
 			if !inStage || !strings.HasSuffix(name, "_test.go") || stage == "reconcile" && strings.Count(name, "/") > 1 {
 				continue
 			}

@@ -24,7 +24,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/features/rerun"
-	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/objectstate"
 	"millrace/reconcile/call"

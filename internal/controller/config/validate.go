@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/internal/controller/tracing"
-	"millrace/internal/engine/released/taskrun"
 	"millrace/internal/network/egress"
+	"millrace/internal/network/imagelookup"
 )
 
 // validate rejects settings that would fail later or silently do nothing. Errors name the flag.
@@ -102,7 +102,7 @@ func (c *Config) validateImages() error {
 	if _, err := egress.ParsePolicy(c.ResolverHosts); err != nil {
 		return fmt.Errorf("--resolver-allowed-hosts: %w", err)
 	}
-	if _, err := taskrun.NewRegistry(taskrun.RegistryConfig{Mirror: c.RegistryMirror}); err != nil {
+	if _, err := imagelookup.NewRegistry(imagelookup.RegistryConfig{Mirror: c.RegistryMirror}); err != nil {
 		return fmt.Errorf("--registry-mirror=%s: %w", c.RegistryMirror, err)
 	}
 	return nil

@@ -29,8 +29,9 @@ import (
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/tracing"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/taskrun"
 	"millrace/internal/network/egress"
+	"millrace/internal/network/imagelookup"
 	"millrace/internal/remote/dryrun"
 	"millrace/internal/remote/resolver"
 	"millrace/reflector"
@@ -123,7 +124,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	if cfg.RegistryMirror == "" { // the operator has chosen a mirror's scheme, and a mirror gets no pull secrets
 		images = c.guardLogins(cmp.Or(images, http.DefaultTransport))
 	}
-	if c.Images, err = taskrun.NewRegistry(taskrun.RegistryConfig{Mirror: cfg.RegistryMirror, Transport: images}); err != nil {
+	if c.Images, err = imagelookup.NewRegistry(imagelookup.RegistryConfig{Mirror: cfg.RegistryMirror, Transport: images}); err != nil {
 		return nil, fmt.Errorf("--registry-mirror=%s: %w", cfg.RegistryMirror, err)
 	}
 	hosts, err := egress.ParsePolicy(cfg.ResolverHosts)

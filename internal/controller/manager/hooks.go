@@ -8,8 +8,8 @@ import (
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/tracing"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 	"millrace/reconcile"
 	"millrace/workqueue"
 )

@@ -19,7 +19,7 @@ import (
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/taskrun"
 )
 
 // A scriptedServer returns its scripted responses in order, and normal responses after that.

@@ -21,7 +21,8 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/metrics"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/features"
+	"millrace/internal/engine/taskrun"
 	"millrace/reconcile"
 	"millrace/reflector"
 	"millrace/test/util/reconciletest"
@@ -81,7 +82,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 				Pods:     pods,
 			},
 			Client: client, Gate: gate, Trace: registry.TaskRuns(metrics.CachedRuns(t, nil)),
-		})
+		}, features.ForTaskRuns(features.Parts{}))
 		pool := reconcile.NewPool("taskrun", queue, reconciler.Reconcile, reconcile.PoolConfig{Workers: 1, Gate: gate, Trace: registry.Pool("taskrun", 1)})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error, 2)

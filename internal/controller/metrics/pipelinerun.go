@@ -8,7 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/settings"
-	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/pipelinerun"
 )
 
 // PipelineRuns registers Tekton's PipelineRun metrics and returns the reconciler's hooks.

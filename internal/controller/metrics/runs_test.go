@@ -15,8 +15,8 @@ import (
 	"millrace/indexer"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 	"millrace/test/util/require"
 	"millrace/wire"
 )

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/controller/settings"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/taskrun"
 	"millrace/wire"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/pipelinerun"
 	"millrace/test/util/require"
 	"millrace/wire"
 )

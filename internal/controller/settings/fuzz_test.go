@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"millrace/internal/controller/settings"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 )
 
 // FuzzSettings checks that no ConfigMap value puts a setting out of range, and that each reported problem names its key.

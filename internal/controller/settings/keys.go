@@ -15,7 +15,7 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/controller/config/option"
 	"millrace/internal/engine/coschedule"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/taskrun"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/remote/trust"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"millrace/internal/controller/settings"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 )
 
 // traceRecorder records the calls to a settings.Trace as lines of text.

@@ -8,8 +8,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/coschedule"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/remote/trust"
 	"millrace/transform"

@@ -15,8 +15,8 @@ import (
 
 	"millrace/indexer"
 	"millrace/internal/base/hook"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 	"millrace/reconcile"
 	"millrace/wire"
 	"millrace/workqueue"

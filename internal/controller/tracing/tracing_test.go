@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/released/pipelinerun"
-	"millrace/internal/engine/released/taskrun"
+	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
 	"millrace/reconcile"
 	"millrace/reflector"
 	"millrace/test/util/require"

@@ -12,15 +12,19 @@ import (
 	"millrace/reconcile/call"
 )
 
-// Parts are the dependencies of a Reconciler. The released type pipelinerun.Parts describes them.
+// Parts are the dependencies of a Reconciler. API, Caches and Gate are required.
 type Parts struct {
-	API               API
-	Caches            Caches
-	Gate              call.Gate
-	Recorder          call.Recorder
-	Trace             Trace
-	Settings          func(*Config)
-	Resolution        resolution.Hooks
+	API      API
+	Caches   Caches
+	Gate     call.Gate
+	Recorder call.Recorder
+	Trace    Trace
+	// Settings overrides the Config passed to New. It is called once per reconcile.
+	Settings func(*Config)
+	// Resolution adds the built-in remote resolvers and verification.
+	Resolution resolution.Hooks
+	// ConcurrentCancels is the number of children that one reconcile may cancel at a time. Default: 1.
+	// If it is greater than 1, API must be safe for concurrent use.
 	ConcurrentCancels int
 }
 

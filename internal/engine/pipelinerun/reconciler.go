@@ -1,7 +1,3 @@
-// Package pipelinerun reconciles PipelineRuns as Tekton does. Start with [Reconciler.Reconcile]. The released package
-// internal/engine/released/pipelinerun adds the optional features, and lists the guarantees.
-//
-// The golden files in testdata/plans specify the planner. The other folders of testdata hold transcripts.
 package pipelinerun
 
 import (
@@ -55,7 +51,8 @@ func New(config Config, parts Parts, features []Feature) *Reconciler {
 // rejected create, and a final plan.
 const MaxPlansPerReconcile = 12
 
-// Reconcile observes a run, and then plans and acts until the run can advance no further.
+// Reconcile observes a run, and then plans and acts until the run can advance no further. It is safe for concurrent use with
+// different keys. An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	r.inFlight.Begin(key)
 	defer r.inFlight.End(key)

@@ -9,21 +9,29 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/plan"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
 
-// Parts are the dependencies of a Reconciler. The released type taskrun.Parts describes them.
+// PodSelector is the label selector for TaskRun pods. The pod cache needs no other pods.
+const PodSelector = layout.LabelTaskRun
+
+// Parts are the dependencies of a Reconciler. Recorder, Trace and Settings are optional.
 type Parts struct {
-	Caches                 Caches
-	Client                 Client
-	Gate                   call.Gate
-	Images                 Images
-	Recorder               call.Recorder
-	Trace                  Trace
-	Settings               func(*Config)
-	Resolution             resolution.Hooks
+	Caches   Caches
+	Client   Client
+	Gate     call.Gate
+	Images   Images
+	Recorder call.Recorder
+	Trace    Trace
+	// Settings applies the current settings to a copy of the Config, once per reconcile.
+	Settings func(*Config)
+	// Resolution adds the built-in remote resolvers and verification. Optional.
+	Resolution resolution.Hooks
+	// SidecarPolicyInstalled reports whether crds.PolicySidecars is in effect. Only then is a pod
+	// without sidecars created as ready. Optional.
 	SidecarPolicyInstalled func() bool
 }
 

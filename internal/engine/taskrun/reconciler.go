@@ -1,5 +1,3 @@
-// Package taskrun reconciles TaskRuns as Tekton does. Start with [Reconciler.Reconcile]. The released package
-// internal/engine/released/taskrun adds the optional features, and lists the guarantees.
 package taskrun
 
 import (
@@ -59,7 +57,8 @@ func New(config Config, parts Parts, features []Feature) *Reconciler {
 // new response: eight plans cover the image lookups, four creates, a pod read and the final write.
 const maxPlansPerReconcile = 8
 
-// Reconcile observes a run, and then plans and acts until the run can advance no further.
+// Reconcile observes a run, and then plans and acts until the run can advance no further. It is safe for concurrent use with
+// different keys. An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
 	r.inFlight.Begin(key)
 	defer r.inFlight.End(key)

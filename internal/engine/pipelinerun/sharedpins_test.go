@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/engine/released/pipelinerun"
+	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/resolution"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"

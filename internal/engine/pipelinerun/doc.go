@@ -5,8 +5,8 @@
 //	                        ▲               │
 //	                        └─── lookups ───┘
 //
-// This package adds the optional features to the reconciler in internal/engine/pipelinerun.
-// Planning is in the packages below that one, none of which can import a client:
+// Start with [Reconciler.Reconcile]. Package features lists the optional features.
+// Planning is in the packages below this one, none of which can import a client:
 //
 //	planner    an observation ──▶ a Plan
 //	check      validation before the start
@@ -43,4 +43,6 @@
 // Reasons, messages, labels and names are Tekton's, because scripts, dashboards and tkn
 // depend on them. The status may skip states that a child passes between two reconciles.
 // The package starts no goroutines, and Reconcile blocks only on the API server.
+//
+// The golden files in testdata/plans specify the planner. The other folders of testdata hold transcripts.
 package pipelinerun

@@ -5,7 +5,7 @@
 //	                        ▲        │
 //	                        └────────┘ responses, logs and image lookups
 //
-// This package adds the optional features to the reconciler in internal/engine/taskrun. There, planning is pure:
+// Start with [Reconciler.Reconcile]. Package features lists the optional features. Planning is pure:
 // package plan uses taskspec to resolve the task, pod to build the pod, and status to interpret the pod.
 //
 // # Guarantees
@@ -26,7 +26,7 @@
 //  8. A run that needs a Windows script or SPIRE fails with an error that names the cause.
 //  9. A one-step run makes five API calls, plus one for inherited labels and one per PVC or Secret.
 //  10. Secret data never appears in a plan, log, event or status.
-//  11. A waiting pod (see [Reconciler.WaitingPod]) runs nothing until one patch adopts it. It is
+//  11. A waiting pod (see package prestart) runs nothing until one patch adopts it. It is
 //     adopted only if its steps then get what an ordinary pod would give them, and otherwise replaced.
 //
 // In ModeAuto, an unstarted pod may be replaced. The status may skip short-lived step states.
