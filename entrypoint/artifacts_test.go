@@ -22,7 +22,7 @@ func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
 	steps[1].wantMessage().wantStderr("cannot substitute the artifact reference $(steps.0.inputs.o)")
 	equal(t, "output", steps[1].stdout.String(), values+"$(steps.0.inputs.o) "+values+"\n")
 
-	collector := p.collector("-artifacts", "-steps", "step-0,step-1", "-run_dir", p.path("run"))
+	collector := p.collector("-artifacts", "-steps", "step-0,step-1")
 	p.must(collector.Run())
 	equal(t, "log", fmt.Sprint(collector.Stdout),
 		fmt.Sprintf(`{"step":"step-0","name":%q,"value":%q}`+"\n"+`{"name":%[1]q,"value":"{}"}`+"\n", artifactsFile, description))
@@ -30,5 +30,5 @@ func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
 
 func TestStepArtifactsDirectoryExistsEvenIfArtifactsAreDisabled(t *testing.T) {
 	p := newPod(t)
-	equal(t, "files", p.sh("ls "+p.path("steps", "step-0")).wantExit(0).stdout.String(), "artifacts\nresults\n")
+	equal(t, "files", p.sh("ls "+p.status(0)).wantExit(0).stdout.String(), "artifacts\nresults\n")
 }

@@ -12,7 +12,7 @@ import (
 // Use -benchtime 100x.
 func BenchmarkStartUp(b *testing.B) {
 	message := filepath.Join(b.TempDir(), "message")
-	post := filepath.Join(b.TempDir(), "out")
+	runDir := b.TempDir()
 	run := func(name string, args ...string) time.Duration {
 		start := time.Now()
 		must(b, exec.Command(name, args...).Run())
@@ -21,8 +21,8 @@ func BenchmarkStartUp(b *testing.B) {
 	var direct, through, unmeasured []time.Duration
 	for b.Loop() {
 		direct = append(direct, run("/bin/true"))
-		through = append(through, run(program, "-termination_path", message, "-post_file", post, "-entrypoint", "true"))
-		unmeasured = append(unmeasured, run(program, "-termination_path", message, "-post_file", post, "-cgroup_dir=", "-entrypoint", "true"))
+		through = append(through, run(program, "-termination_path", message, "-step", "0", "-run_dir", runDir, "-entrypoint", "true"))
+		unmeasured = append(unmeasured, run(program, "-termination_path", message, "-step", "0", "-run_dir", runDir, "-cgroup_dir=", "-entrypoint", "true"))
 	}
 	median := func(d []time.Duration) float64 {
 		slices.Sort(d)

@@ -23,7 +23,6 @@ type resultCollector struct {
 	waitFiles        []string // the file that each step writes when it finishes
 	terminationPath  string
 	resultsDir       string
-	stepsDir         string
 	resultNames      []string
 	stepResults      []stepResultRef
 	maxResultBytes   int64 // size limit of one result, in bytes
@@ -52,7 +51,6 @@ func parseCollectorFlags(args []string) (resultCollector, error) {
 	f.Func("wait_file", "comma-separated `files` to wait for; FILE.err also ends the wait", commaListFlag(&c.waitFiles))
 	f.StringVar(&c.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
 	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
-	f.StringVar(&c.stepsDir, "steps_dir", "/tekton/steps", "`directory` that holds each step's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&c.resultNames))
 	f.Func("step_result", "a step result to print, as `step/result`; may be repeated", func(ref string) error {
 		container, name, _ := strings.Cut(ref, "/")
@@ -136,7 +134,11 @@ func (c resultCollector) printResults(w io.Writer) error {
 		}
 	}
 	for _, result := range c.stepResults {
-		if err := c.printResult(out, c.stepResultsDir(result.container, c.stepsDir), result.container, result.name); err != nil {
+		dir, ok := c.stepResultsDir(result.container)
+		if !ok {
+			continue
+		}
+		if err := c.printResult(out, dir, result.container, result.name); err != nil {
 			return err
 		}
 	}

@@ -57,7 +57,7 @@ func TestOversizedTerminationMessageIsCompressedOrWrittenToTheLog(t *testing.T) 
 // collector returns an unstarted `entrypoint results` command that reads the pod's directories.
 func (p *pod) collector(flags ...string) *exec.Cmd {
 	p.t.Helper()
-	c := exec.Command(program, append([]string{"results", "-results_dir", p.path("results"), "-steps_dir", p.path("steps")}, flags...)...)
+	c := exec.Command(program, append([]string{"results", "-results_dir", p.path("results"), "-run_dir", p.path("run")}, flags...)...)
 	c.Stdout, c.Stderr = new(bytes.Buffer), new(bytes.Buffer)
 	return c
 }
@@ -65,12 +65,12 @@ func (p *pod) collector(flags ...string) *exec.Cmd {
 // The results sidecar runs `entrypoint results`. It prints the results once every step has finished, even if a step failed (rule 17 in doc.go).
 func TestResultsSidecarPrintsResultsAfterAllStepsFinish(t *testing.T) {
 	p := newPod(t)
-	c := p.collector("-wait_file", p.path("run", "0", "out")+","+p.path("run", "1", "out"),
+	c := p.collector("-wait_file", p.path("run", "0", "out")+","+p.path("run", "1", "out"), "-steps", "step-0,step-1",
 		"-results", "large,absent,link,huge", "-step_result", "step-0/own", "-step_result", "step-0/none", "-max_size", "100000")
 	p.must(c.Start())
 	p.must(os.WriteFile(p.path("secret"), []byte("token"), 0o600))
 	p.sh("cd "+p.path("results")+" && yes x€ | head -n 10000 | tr -d '\\n' > large && ln -s ../secret link && truncate -s 1G huge && printf mine > "+
-		p.path("steps", "step-0", "results", "own"), "-results", "large", "-step_results", "own", "-results_elsewhere").wantExit(0).wantMessage()
+		p.status(0, "results", "own"), "-results", "large", "-step_results", "own", "-results_elsewhere").wantExit(0).wantMessage()
 	p.sh("exit 1").wantExit(1)
 	p.must(c.Wait())
 	var got []resultLine

@@ -11,15 +11,15 @@
 //	/tekton/termination ──kubelet──▶ pod status ──watch──▶ controller
 //
 // It communicates only through files in the pod's volumes. The flags, files and termination message
-// follow Tekton's formats, but -step replaces the flags for the usual paths. Start reading at
-// [step.run].
+// follow Tekton's formats, but -step replaces the flags for the usual paths. Step N writes its
+// post file, /tekton/run/N/out, when it finishes. Start reading at [stepRunner.run].
 //
 // # Protocol
 //
 //  1. A command starts once every -wait_file exists and every container in -steps has started.
 //     The entrypoint waits with inotify, or polls every 50 ms if inotify is unavailable.
-//  2. If `<wait_file>.err` appears instead, the step reports Skipped, writes `<post_file>.err` and
-//     exits with 1. With -debug_dir, a failed step pauses, and later steps still run.
+//  2. If `<wait_file>.err` appears instead, the step reports Skipped, writes its post file with .err added,
+//     and exits with 1. With -debug_dir, a failed step pauses, and later steps still run.
 //  3. The exit code is the command's, 255 if a signal killed it, 1 if it cannot start, or 2 for
 //     invalid flags.
 //  4. With -on_error continue, a failed command's exit code is recorded, the container exits with 0

@@ -13,10 +13,10 @@ func Example() {
 	defer func() { _ = os.RemoveAll(dir) }()
 	in := func(name string) string { return filepath.Join(dir, name) }
 
-	test := exec.Command(program, "-wait_file", in("run/0/out"), "-post_file", in("run/1/out"),
+	test := exec.Command(program, "-step", "1", "-run_dir", in("run"),
 		"-termination_path", in("message-test"), "-stdout_path", in("log"),
 		"-entrypoint", "echo", "--", "testing")
-	build := exec.Command(program, "-post_file", in("run/0/out"),
+	build := exec.Command(program, "-step", "0", "-run_dir", in("run"),
 		"-termination_path", in("message-build"), "-stdout_path", in("log"),
 		"-entrypoint", "echo", "--", "building")
 

@@ -31,7 +31,7 @@ func TestFailureSkipsLaterSteps(t *testing.T) {
 func TestOnErrorContinueRunsNextStepAndRecordsExitCode(t *testing.T) {
 	p := newPod(t)
 	lint := p.sh("exit 7", "-on_error", "continue")
-	test := p.sh("cat " + p.path("steps", lint.name, "exitCode"))
+	test := p.sh("cat " + p.status(lint.index, "exitCode"))
 
 	lint.wantExit(0).wantMessage("3/ExitCode", "7")
 	equal(t, "lint posted", lint.posted(), "out")
@@ -40,14 +40,14 @@ func TestOnErrorContinueRunsNextStepAndRecordsExitCode(t *testing.T) {
 	equal(t, "what the next step saw", test.stdout.String(), "7")
 }
 
-// A failed step's container must exit non-zero. That way, an older controller that does not know continueAndFail still fails the run.
+// A failed step's container must exit non-zero. That way, the run still fails.
 func TestOnErrorContinueAndFailRunsLaterStepsAndKeepsTheExitCode(t *testing.T) {
 	p := newPod(t)
 	p.sh("true", "-on_error", "continueAndFail").wantExit(0).wantMessage()
 	test := p.sh("printf 3 > "+p.path("results", "failures")+"; exit 7", "-on_error", "continueAndFail", "-results", "failures")
 	test.wantExit(7).wantMessage("3/ExitCode", "7", "1/failures", "3")
 	p.sh("kill -KILL $$", "-on_error", "continueAndFail").wantExit(255).wantMessage("3/ExitCode", "-1")
-	report := p.sh("cat " + p.path("steps", test.name, "exitCode")).wantExit(0)
+	report := p.sh("cat " + p.status(test.index, "exitCode")).wantExit(0)
 	equal(t, "output of the last step", report.stdout.String(), "7")
 }
 
@@ -122,7 +122,7 @@ func TestLaterStepsAreSkippedIfAStepHasInvalidFlags(t *testing.T) {
 		"continueAndFail or stopAndFail": {"-on_error", "panic"},
 		"must not be negative":           {"-timeout", "-1s"},
 		"-timeout":                       {"-timeout", "soon"},
-		"must be set together":           {"-script", "#!/bin/sh"},
+		"must be set together":           {"-script_file", "script"},
 		"must be a file name":            {"-results", "../../etc/passwd"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -151,9 +151,9 @@ func TestStepFailsIfItCannotWriteTheFileThatUnblocksTheNextStep(t *testing.T) {
 	p.must(os.Mkdir(elsewhere, 0o777))
 	p.must(os.Symlink(elsewhere, p.path("run", "0")))
 	p.sh("true").wantExit(exitFailed).wantStderr("starts the next step", "link").wantMessage("3/Reason", reasonPostFileFailed)
-	left, err := os.ReadDir(elsewhere)
+	left, err := filepath.Glob(filepath.Join(elsewhere, postFileName+"*"))
 	p.must(err)
-	equal(t, "files written through the link", len(left), 0)
+	equal(t, "post files written through the link", len(left), 0)
 }
 
 // If a step cannot write its success marker file ("out"), it writes the failure marker ("out.err"), so the next step is skipped.
@@ -166,7 +166,7 @@ func TestStepWritesErrorFileIfItCannotWriteSuccessFile(t *testing.T) {
 }
 
 func TestCompletionFileSymlinkIsNotFollowed(t *testing.T) {
-	for _, link := range []string{"run/1/out", "steps/step-1/exitCode"} {
+	for _, link := range []string{"run/1/out", "run/1/status/exitCode"} {
 		t.Run(link, func(t *testing.T) {
 			p := newPod(t)
 			p.must(os.WriteFile(p.path("precious"), []byte("precious"), 0o644))
@@ -180,7 +180,7 @@ func TestCompletionFileSymlinkIsNotFollowed(t *testing.T) {
 func TestNextStepStartsOnlyAfterExitCodeAndTerminationMessageAreWritten(t *testing.T) {
 	p := newPod(t)
 	first := p.sh("exit 4", "-on_error", "continue")
-	second := p.sh("cat " + first.message + " " + p.path("steps", first.name, "exitCode") + " > seen").start()
+	second := p.sh("cat " + first.message + " " + p.status(first.index, "exitCode") + " > seen").start()
 	first.wantExit(0)
 	equal(t, "second step", second.exit(), 0)
 	message, err := os.ReadFile(first.message)

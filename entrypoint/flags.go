@@ -86,18 +86,16 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	s.addFlags(f)
-	index := f.Int("step", -1, "the step's `index`, which sets the defaults of -wait_file, -post_file, "+
-		"-step_metadata_dir, -links_dir and -script_file, and adds -workspace "+workspaceDir)
-	f.StringVar(&s.linksDir, "links_dir", "", "`directory` to fill with links to the status of all steps")
+	index := f.Int("step", -1, "the step's `index`, which selects its subdirectory of -run_dir, "+
+		"sets the defaults of -wait_file and -script_file, and adds -workspace "+workspaceDir)
+	f.StringVar(&s.linksDir, "links_dir", writableLinksDir, "`directory` to fill with links to the status of all -steps; if it is empty, no links are created")
 	f.Func("workspace", "`directory` that a symlinked result file may point into; may be repeated", repeatedFlag(&s.workspaceDirs))
 	f.DurationVar(&s.outputGracePeriod, "output_grace", 30*time.Second, "how long to copy the output of background processes after the command exits")
 	f.BoolVar(&s.replaceProcess, "exec", false, "replace this process with the command")
 	f.Func("wait_file", "comma-separated `files` to wait for", commaListFlag(&s.waitFiles))
 	f.BoolVar(&s.waitForContent, "wait_file_content", false, "also wait until each -wait_file is non-empty")
-	f.StringVar(&s.postFile, "post_file", "", "`file` to write when the step completes, with .err added when the step failed")
 	f.BoolVar(&s.holdLock, "lock", false, "lock the step's started file, so that other containers can see that it was killed")
 	f.StringVar(&s.terminationPath, "termination_path", "/tekton/termination", "`file` for the termination message")
-	f.StringVar(&s.metadataDir, "step_metadata_dir", "", "`directory` for the exit code and results of the step")
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&s.resultNames))
 	f.Func("step_results", "comma-separated `names` of the step's results", commaListFlag(&s.stepResultNames))
@@ -218,7 +216,7 @@ func (s stepRunner) validate(onError string) error {
 	case (len(s.script) == 0) != (s.scriptFile == ""):
 		return errors.New("-script and -script_file must be set together")
 	case (len(s.stepResultNames) > 0 || s.marker != "" || len(s.whenExpressions) > 0) && s.metadataDir == "":
-		return errors.New("-step_results, -marker and -when need -step_metadata_dir")
+		return errors.New("-step_results, -marker and -when need -step")
 	}
 	for _, name := range slices.Concat(s.resultNames, s.stepResultNames) {
 		if name == "." || name == ".." || strings.ContainsRune(name, '/') {

@@ -80,14 +80,14 @@ func FuzzPart(f *testing.F) {
 		f.Add(raw, key)
 		f.Add(" "+raw, key)
 	}
-	dir := f.TempDir()
-	must(f, os.MkdirAll(filepath.Join(dir, "step-a", "results"), 0o755))
-	s := stepRunner{metadataDir: filepath.Join(dir, "step-b")}
+	s := stepRunner{podLayout: podLayout{runDir: f.TempDir(), stepContainers: []string{"step-a"}}}
+	dir, _ := s.stepResultsDir("step-a")
+	must(f, os.MkdirAll(dir, 0o755))
 	f.Fuzz(func(t *testing.T, raw, key string) {
 		if strings.ContainsAny(key, "[]*") || key == "" || raw == "" || len(raw) > maxCommandMessageBytes {
 			return
 		}
-		must(t, os.WriteFile(filepath.Join(dir, "step-a", "results", "r"), []byte(raw), 0o644))
+		must(t, os.WriteFile(filepath.Join(dir, "r"), []byte(raw), 0o644))
 		got, err := (&resultSubstituter{step: &s}).resolveRef("step-a/r[" + key + "]")
 		var array []string
 		var object map[string]string

@@ -43,13 +43,13 @@ func (l podLayout) stepPath(step int, name string) string {
 	return filepath.Join(l.runDir, strconv.Itoa(step), name)
 }
 
-// stepResultsDir returns the results directory of a step. Without -steps, all steps
-// keep their state under sharedDir.
-func (l podLayout) stepResultsDir(container, sharedDir string) string {
-	if i := slices.Index(l.stepContainers, container); i >= 0 {
-		return filepath.Join(l.stepPath(i, statusDir), "results")
+// stepResultsDir returns the results directory of a step. It returns false if the pod has no such step.
+func (l podLayout) stepResultsDir(container string) (string, bool) {
+	i := slices.Index(l.stepContainers, container)
+	if i < 0 {
+		return "", false
 	}
-	return filepath.Join(sharedDir, container, "results")
+	return filepath.Join(l.stepPath(i, statusDir), "results"), true
 }
 
 func (l podLayout) startedFiles() []string {
@@ -66,9 +66,8 @@ func (s *stepRunner) applyDefaultPaths(index int) {
 	if index > 0 && len(s.waitFiles) == 0 {
 		s.waitFiles = []string{s.stepPath(index-1, postFileName)}
 	}
-	s.postFile = cmp.Or(s.postFile, s.stepPath(index, postFileName))
-	s.metadataDir = cmp.Or(s.metadataDir, s.stepPath(index, statusDir))
-	s.linksDir = cmp.Or(s.linksDir, writableLinksDir)
+	s.postFile = s.stepPath(index, postFileName)
+	s.metadataDir = s.stepPath(index, statusDir)
 	s.workspaceDirs = slices.Insert(s.workspaceDirs, 0, workspaceDir)
 	if len(s.script) > 0 {
 		s.scriptFile = cmp.Or(s.scriptFile, writableScriptDir+"/script-"+strconv.Itoa(index))

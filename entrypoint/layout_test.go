@@ -21,8 +21,7 @@ func (p *pod) isolated(flags []string, scripts ...string) []*container {
 		dir := p.path("workspace", names[i])
 		p.must(os.Mkdir(dir, 0o755))
 		p.sh(script, append([]string{
-			"-steps", strings.Join(names, ","), "-run_dir", p.path("run"), "-links_dir", links,
-			"-step_metadata_dir", p.path("run", strconv.Itoa(i), "status"), "-workspace", p.path("workspace"),
+			"-steps", strings.Join(names, ","), "-links_dir", links, "-workspace", p.path("workspace"),
 		}, flags...)...).Dir = dir
 	}
 	return p.steps
@@ -121,7 +120,7 @@ func TestStepResultsAreParsedAsInTekton(t *testing.T) {
 	} {
 		p := newPod(t)
 		p.sh("true").wantExit(0)
-		p.must(os.WriteFile(p.path("steps", "step-0", "results", "r"), []byte(tc.content), 0o644))
+		p.must(os.WriteFile(p.status(0, "results", "r"), []byte(tc.content), 0o644))
 		c := p.step([]string{"-marker", "m"}, "printf", "<%s>", "$(m=step-0/"+tc.ref+")", "end").wantExit(0)
 		equal(t, tc.ref, c.stdout.String(), "<"+tc.want+"><end>")
 	}
@@ -134,11 +133,23 @@ func TestDefaultFilePathsAreDerivedFromTheStepIndex(t *testing.T) {
 		"-step 2 -script x " +
 			"-workspace /w": "/tekton/run/1/out|/tekton/run/2/out|/tekton/run/2/status|/tekton/links|/workspace,/w|/tekton/script-source/script-2",
 		"-step 1 -no_such_flag": "/tekton/run/0/out|/tekton/run/1/out|/tekton/run/1/status|/tekton/links|/workspace|",
-		"-post_file /p":         "|/p||||",
+		"-stay":                 "|||/tekton/links||",
 	} {
 		s, err := parseStepFlags(strings.Fields(flags + " -entrypoint x"))
 		equal(t, flags+": rejected", err != nil, strings.Contains(flags, "no_such"))
 		paths := []string{strings.Join(s.waitFiles, ","), s.postFile, s.metadataDir, s.linksDir, strings.Join(s.workspaceDirs, ","), s.scriptFile}
 		equal(t, flags, strings.Join(paths, "|"), want)
 	}
+}
+
+// A pod of 0.1.0 or 0.2.0 gets this entrypoint if its image tag has moved before the pod starts. Each step must then fail, and not wait forever.
+func TestStepWithTektonsPathFlagsFailsAtOnceEvenIfItsOnErrorIsContinue(t *testing.T) {
+	p := newPod(t)
+	c := p.sh("unused")
+	c.Args = []string{
+		program, "-termination_path", c.message, "-on_error", "continue", "-wait_file", p.path("never"), "-post_file", p.path("out"),
+		"-entrypoint", "echo", "--", "ran",
+	}
+	c.wantExit(exitUsage).wantStderr("flag provided but not defined: -post_file")
+	equal(t, "output", c.stdout.String(), "")
 }

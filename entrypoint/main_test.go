@@ -107,16 +107,17 @@ func (p *pod) step(flags []string, command ...string) *container {
 	p.must(os.WriteFile(c.message, nil, 0o666))
 	p.must(os.Chmod(c.message, 0o666)) // The kubelet creates the termination message file with mode 0666.
 
-	args := []string{}
-	if i > 0 {
-		args = append(args, "-wait_file", p.path("run", fmt.Sprint(i-1), "out"))
-	}
-	args = append(args,
-		"-post_file", p.path("run", fmt.Sprint(i), "out"),
+	args := []string{
+		"-step", fmt.Sprint(i),
+		"-run_dir", p.path("run"),
 		"-termination_path", c.message,
-		"-step_metadata_dir", p.path("steps", name),
 		"-results_dir", p.path("results"),
-		"-cgroup_dir=") // the test's own cgroup would add figures that differ each time
+		"-links_dir=",
+		"-cgroup_dir=", // the test's own cgroup would add figures that differ each time
+	}
+	if slices.Contains(flags, "-marker") {
+		args = append(args, p.earlierSteps()...)
+	}
 	args = append(args, flags...)
 	args = append(args, "-entrypoint", command[0], "--")
 	c.Cmd = exec.Command(program, append(args, command[1:]...)...)
@@ -125,6 +126,22 @@ func (p *pod) step(flags []string, command ...string) *container {
 	c.Stdout, c.Stderr = c.stdout, c.stderr
 	p.steps = append(p.steps, c)
 	return c
+}
+
+// earlierSteps returns the flags with which a step finds the results of the steps that the pod has so far.
+// It marks those steps as started, because the step waits for that.
+func (p *pod) earlierSteps() (flags []string) {
+	p.t.Helper()
+	for _, c := range p.steps {
+		p.must(overwriteFile(p.path("run", fmt.Sprint(c.index), startedFile), ""))
+		flags = append(flags, "-steps", c.name)
+	}
+	return flags
+}
+
+// status returns the path of a step's status directory, or of a file in it.
+func (p *pod) status(step int, elements ...string) string {
+	return p.path("run", fmt.Sprint(step), statusDir, filepath.Join(elements...))
 }
 
 // sh adds a step that runs a line of shell.
@@ -278,7 +295,7 @@ func (c *container) postedAt() time.Time {
 // posted returns the name of the completion file that the step wrote: "out" (success), "out.err" (failure) or "" (none).
 func (c *container) posted() string {
 	c.pod.t.Helper()
-	found, err := filepath.Glob(c.pod.path("run", fmt.Sprint(c.index), "*"))
+	found, err := filepath.Glob(c.pod.path("run", fmt.Sprint(c.index), "out*"))
 	c.pod.must(err)
 	if len(found) == 0 {
 		return ""
@@ -291,7 +308,7 @@ func (c *container) posted() string {
 
 // exitCode returns the content of the file at $(steps.<name>.exitCode.path).
 func (c *container) exitCode() string {
-	return c.pod.read("steps", c.name, "exitCode")
+	return c.pod.read("run", fmt.Sprint(c.index), statusDir, "exitCode")
 }
 
 // read returns the content of a file in the pod, or "<none>" if the file does not exist.

@@ -39,7 +39,7 @@ func newMaskedPod(tb testing.TB, steps int) maskedPod {
 // masked adds a step whose secrets are the given NAME=value variables and the volume "secret".
 func (p maskedPod) masked(script string, variables []string, flags ...string) *container {
 	p.t.Helper()
-	flags = append(flags, "-run_dir", p.path("run"), "-steps", strings.Join(p.names, ","), "-mask", "filter", "-mask", "-explain",
+	flags = append(flags, "-steps", strings.Join(p.names, ","), "-mask", "filter", "-mask", "-explain",
 		"-mask", "-public="+p.path("secret")+"="+p.path("public"))
 	if len(p.steps) == len(p.names)-1 {
 		flags = append(flags, "-mask", "-last")

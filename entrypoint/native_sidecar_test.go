@@ -28,9 +28,8 @@ func TestFailedNativeSidecarRerunsAfterRestart(t *testing.T) {
 		flags := []string{mode, "-script", "#!/bin/sh\nexit 3\n", "-script_file", p.path("scripts", "sidecar")}
 		p.step(flags, p.path("scripts", "sidecar")).wantExit(3)
 		p.must(os.RemoveAll(p.path("run", "0")))
-		again := p.step(flags, p.path("scripts", "sidecar"))
-		again.Args = append(again.Args[:1:1], again.Args[3:]...) // drop the flag that waits for an earlier step
-		again.wantExit(3)
+		p.steps = nil // the restarted container waits for no earlier step
+		p.step(flags, p.path("scripts", "sidecar")).wantExit(3)
 	}
 }
 

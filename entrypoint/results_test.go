@@ -11,7 +11,7 @@ import (
 
 func TestResultBytesArePreserved(t *testing.T) {
 	p := newPod(t)
-	results, own := p.path("results"), p.path("steps", "step-0", "results")
+	results, own := p.path("results"), p.status(0, "results")
 	c := p.sh("echo 1.2.3 > "+results+"/version; printf '\\t\"a<b>&\\\\\\n\\n' > "+results+"/odd; : > "+results+"/empty; printf x > "+own+"/digest",
 		"-results", "version,odd,empty,absent", "-step_results", "digest")
 	c.wantExit(0).wantMessage(
@@ -116,7 +116,7 @@ func TestCombinedResultsOverLimitFailStep(t *testing.T) {
 }
 
 func TestNoStepRunsAfterAnOversizedResult(t *testing.T) {
-	for flag, dir := range map[string]string{"-results": "results", "-step_results": "steps/step-0/results"} {
+	for flag, dir := range map[string]string{"-results": "results", "-step_results": "run/0/status/results"} {
 		for _, onError := range []string{"stopAndFail", "continue"} {
 			p := newPod(t)
 			p.sh("printf %5000s > "+p.path(dir, "r"), flag, "r", "-on_error", onError).wantExit(exitFailed).wantStderr(tooLargeMessage)

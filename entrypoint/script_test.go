@@ -68,7 +68,8 @@ func TestStepFailsIfItsScriptPathAlreadyExists(t *testing.T) {
 func TestMetadataDirectorySymlinkIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("elsewhere"), 0o777))
-	p.must(os.Symlink(p.path("elsewhere"), p.path("steps", "step-0")))
+	p.must(os.Mkdir(p.path("run", "0"), 0o777))
+	p.must(os.Symlink(p.path("elsewhere"), p.status(0)))
 	p.sh("true").wantExit(exitFailed).wantStderr("it is a link")
 	left, err := os.ReadDir(p.path("elsewhere"))
 	p.must(err)

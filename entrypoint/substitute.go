@@ -219,7 +219,11 @@ func (sub *resultSubstituter) readResult(ref string) ([]byte, error) {
 	s := sub.step
 	whole, _ := splitResultKey(ref)
 	container, name, _ := strings.Cut(whole, "/")
-	raw, _, err := s.readResultFile(filepath.Join(s.stepResultsDir(container, filepath.Dir(s.metadataDir)), name), 2)
+	dir, ok := s.stepResultsDir(container)
+	if !ok {
+		return nil, fmt.Errorf("result %s: %w", whole, fs.ErrNotExist)
+	}
+	raw, _, err := s.readResultFile(filepath.Join(dir, name), 2)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf("result %s: %w; make the file readable by this step's user", whole, err)
 	}

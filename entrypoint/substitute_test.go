@@ -9,7 +9,7 @@ import (
 // writeResults runs a shell command as the first step, inside that step's results directory.
 func (p *pod) writeResults(line string) {
 	p.t.Helper()
-	p.sh("cd " + p.path("steps", "step-0", "results") + " && " + line).wantExit(0)
+	p.sh("cd " + p.status(0, "results") + " && " + line).wantExit(0)
 }
 
 // A step can reference an earlier step's string result, array element, object key or whole array (rule 14 in doc.go).
@@ -71,7 +71,7 @@ func TestInvalidSubstitutionFailsStep(t *testing.T) {
 	} {
 		p := newPod(t)
 		p.must(os.WriteFile(p.path("secret"), []byte("token"), 0o600))
-		p.writeResults(`printf foo > text; printf '["a"]' > list; printf '{"a":"b"}' > object; ln -s ../../../secret link`)
+		p.writeResults(`printf foo > text; printf '["a"]' > list; printf '{"a":"b"}' > object; ln -s ../../../../secret link`)
 		c := p.step([]string{"-marker", "m"}, "echo", "$(m="+ref+")")
 		c.wantExit(exitFailed).wantMessage().wantStderr(wantStderr)
 		equal(t, ref+" posted", c.posted(), "out.err")
@@ -83,7 +83,7 @@ func TestResultsDirectorySymlinkIsRejected(t *testing.T) {
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("private"), 0o700))
 	p.must(os.WriteFile(p.path("private", "token"), []byte("secret"), 0o600))
-	p.sh("cd " + p.path("steps", "step-0") + " && rmdir results && ln -s ../../private results").wantExit(0)
+	p.sh("cd " + p.status(0) + " && rmdir results && ln -s ../../../private results").wantExit(0)
 	p.step([]string{"-marker", "m"}, "echo", "$(m=step-0/token)").wantExit(exitFailed).wantStderr("results must be a directory, but it is a link")
 }
 

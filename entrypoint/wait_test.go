@@ -91,7 +91,7 @@ func TestStepsCanRunAsDifferentUsers(t *testing.T) {
 		// Each step reads the previous step's exit code, which another user wrote.
 		line := "id -u >> " + p.path("workspace", fmt.Sprint("by-", i))
 		if i > 0 {
-			line += fmt.Sprintf(" && cat %s", p.path("steps", fmt.Sprint("step-", i-1), "exitCode"))
+			line += fmt.Sprintf(" && cat %s", p.status(i-1, "exitCode"))
 		}
 		p.sh(line).runAs(uid)
 	}

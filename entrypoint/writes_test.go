@@ -28,7 +28,7 @@ func podWithClone(t *testing.T) *pod {
 
 // checkedSteps adds two steps, of which the second checks the workspace.
 func checkedSteps(p *pod, firstScript string) (first, last *container) {
-	layout := []string{"-run_dir", p.path("run"), "-steps", "step-0,step-1"}
+	layout := []string{"-steps", "step-0,step-1"}
 	return p.sh(firstScript, layout...), p.sh("true", append(layout, "-check_writes", "pvc="+p.path("workspace"))...)
 }
 
@@ -56,7 +56,7 @@ func TestLastStepReportsWhetherAnyStepChangedAVolume(t *testing.T) {
 
 func TestStepReportsNoWritesWhileAnEarlierStepMayRun(t *testing.T) {
 	p := podWithClone(t)
-	layout := []string{"-run_dir", p.path("run"), "-steps", "step-0,step-1,step-2"}
+	layout := []string{"-steps", "step-0,step-1,step-2"}
 	running, stopped := p.sh("until [ -e ../done ]; do sleep 0.01; done", layout...).start(), p.sh("true", layout...).start()
 	last := p.sh("true", append(layout, "-check_writes", "pvc="+p.path("workspace"))...).start()
 	p.waitForFile("run", "1", "started")

@@ -66,7 +66,7 @@ func runPod(t *testing.T, fault kubelet.PodFault, lasts time.Duration, do func(a
 func podOf(steps [][]string) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "p"}}
 	for i, words := range steps {
-		args := []string{"-post_file", "x", "-results", "colour", "-entrypoint", "sim", "--"}
+		args := []string{"-termination_path", "x", "-results", "colour", "-entrypoint", "sim", "--"}
 		if i > 0 {
 			args = append([]string{"-wait_file", "y"}, args...)
 		}

@@ -85,8 +85,8 @@ func parseFlags(args []string, env map[string]string) step {
 	f := flag.NewFlagSet("entrypoint", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
-	for _, name := range []string{"post_file", "termination_path", "step_metadata_dir", "results_dir", "stdout_path",
-		"stderr_path", "script_file", "links_dir", "workspace", "env", "overflow_up_to", "mask"} {
+	for _, name := range []string{"termination_path", "results_dir", "stdout_path", "stderr_path",
+		"script_file", "workspace", "env", "overflow_up_to", "mask"} {
 		f.StringVar(&ignored, name, "", "")
 	}
 	index := f.Int("step", 0, "")
