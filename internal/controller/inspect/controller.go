@@ -58,9 +58,6 @@ func newController(name, resource string) *Controller {
 	}
 }
 
-// Name returns the controller's name.
-func (c *Controller) Name() string { return c.name }
-
 // Attach sets the queue and pool whose current state appears in reports.
 func (c *Controller) Attach(queue *workqueue.Queue[types.NamespacedName], pool *reconcile.Pool) {
 	c.mu.Lock()

@@ -24,7 +24,7 @@ func (r *Registry) Webhook() webhook.Trace {
 		Name: "webhook_tls_handshake_errors_total",
 		Help: "Failed TLS handshakes, for example from an API server that does not trust the certificate.",
 	})
-	for _, path := range []string{webhook.PathDefault, webhook.PathValidate, webhook.PathConvert, webhook.PathManagedFields} {
+	for _, path := range []string{webhook.PathDefault, webhook.PathValidate, webhook.PathConvert} {
 		requests.WithLabelValues(path, "200") // start at zero, so that rate() sees the first request
 		seconds.WithLabelValues(path)
 	}

@@ -23,9 +23,6 @@ const (
 	PathDefault  = "/default"
 	PathValidate = "/validate"
 	PathConvert  = "/convert"
-
-	// PathManagedFields allows every request unchanged. The manifests of 0.3.0 call it.
-	PathManagedFields = "/managedfields"
 )
 
 // The trial overlay calls these paths to divide a cluster's runs between Millrace and Tekton. Its selectors decide which
@@ -50,10 +47,6 @@ type Config struct {
 	// AtOnce limits concurrent AdmissionReviews under 32 KiB, to bound memory. Larger ones and
 	// ConversionReviews each have a separate limit of AtOnce/8. The default is 16.
 	AtOnce int
-	// SidecarPolicyInstalled has no effect.
-	//
-	// Deprecated: The webhook does not change pods. Set taskrun.Parts.SidecarPolicyInstalled.
-	SidecarPolicyInstalled func() bool
 	// GetRun reads a run's metadata from the API server. If Tekton is installed too, the webhook uses GetRun to stop Tekton from
 	// writing the objects, such as PVCs, of a run that Millrace executes. If GetRun is nil, those objects are admitted.
 	GetRun func(kind string, key types.NamespacedName) (metav1.Object, error)
@@ -91,7 +84,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// NewHandler returns a handler for PathDefault, PathValidate, PathConvert, PathManagedFields and the trial overlay's paths.
+// NewHandler returns a handler for PathDefault, PathValidate, PathConvert and the trial overlay's paths.
 func NewHandler(cfg Config) http.Handler {
 	cfg = cfg.withDefaults()
 	kinds := newKindTable()
@@ -108,7 +101,6 @@ func NewHandler(cfg Config) http.Handler {
 		return withSafeCancellation(req, func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) })
 	}))
 	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) }))
-	add(PathManagedFields, cfg.Limit, small, large, deciding(func(admissionRequest) admissionResult { return admissionResult{} }))
 	add(pathChooseMillrace, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
 		return withoutResultsAnnotations(withDefaultRepository(setEngine(req, true), req, cfg.Options()), req)
 	}))

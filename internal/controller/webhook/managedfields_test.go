@@ -13,7 +13,4 @@ func TestManagedFieldsAreKept(t *testing.T) {
 		strings.Contains(string(response.Patch), "managedFields") {
 		t.Errorf("defaulting: allowed %t, patch %s", response.Allowed, response.Patch)
 	}
-	if response := admit(t, h, PathManagedFields, review{kind: "Pod", object: run}); !response.Allowed || response.Patch != nil {
-		t.Errorf("%s: allowed %t, patch %s", PathManagedFields, response.Allowed, response.Patch)
-	}
 }
