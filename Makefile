@@ -27,7 +27,7 @@ export CGO_ENABLED ?= 0
 # With -trimpath, tests, tools and the image share one build cache, also between
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
-# The releases whose recorded runs must keep working, and that the install test upgrades from.
+# The releases that the install test upgrades from, oldest first. The runs that were recorded on the last one must keep working.
 RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840 aaca8846
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
@@ -330,7 +330,7 @@ acceptance-runs: ### acceptance runs: apply each file of DIR (or those that LIST
 acceptance-validation: ### acceptance validation: check that the cluster accepts and rejects the objects in CASES as expected
 	@$(GO) test -count=1 -tags e2e -v ./test/parity -run '^TestAdmissionGivesEachCaseItsVerdict$$' $(if $(CASES),-cases "$(CASES)") | grep -v '^=== [RP]'
 
-parity: ## compare results, logs and skipped tasks with Tekton's and with earlier releases'
+parity: ## compare results, logs and skipped tasks with Tekton's and with the latest release's
 	$(VARIANT)
 
 parity-recorded: ### parity recorded: compare with the committed outcomes, or those in PARITY_DIR (ALL=1: both; ONLY=pattern, PRESTART=1, PROFILE=alpha)
@@ -410,8 +410,8 @@ annotations: ### generate annotations: write docs/reference/annotations.md from 
 pictures: build ### generate pictures: take the docs' screenshots of the live page (needs Chromium)
 	$(GO) run ./hack/pictures
 
-record-releases: ### generate outcomes: record what each release (or FROM=COMMIT) does with new parity inputs (ONLY=pattern: record these again)
-	@ONLY='$(ONLY)' test/parity/releases.sh record $(FROM_RELEASES)
+record-outcomes: ### generate outcomes: record what the latest release does with new parity inputs (ONLY=pattern: record these again)
+	@ONLY='$(ONLY)' test/parity/releases.sh record $(lastword $(RELEASE_COMMITS))
 
 record-steps: ### generate steps: run the parity inputs on real pods, and record their steps for the replay (ONLY=pattern); needs root
 	@ONLY='$(value ONLY)' test/e2e/gate.sh steps

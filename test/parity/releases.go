@@ -12,11 +12,11 @@ import (
 	"testing"
 )
 
-// A recording maps each YAML input file to its outcomes on an earlier Millrace release, such as "run0 succeeded". The code also calls an outcome a fact.
+// A recording maps each YAML input file to its outcomes on the latest Millrace release, such as "run0 succeeded". The code also calls an outcome a fact.
 // On disk, each line has the form "FILE: OUTCOME, OUTCOME".
 type recording map[string][]string
 
-// releases returns the commit IDs of earlier releases, from the Makefile's RELEASE_COMMITS variable.
+// releases returns the commit IDs of all releases, oldest first, from the Makefile's RELEASE_COMMITS variable.
 func releases(t *testing.T) []string {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot("Makefile"))
@@ -28,8 +28,16 @@ func releases(t *testing.T) []string {
 	return strings.Fields(string(match[1]))
 }
 
-func recordingPath(release string) string {
-	return fromRoot("test/parity/releases/" + release + ".txt")
+func latestRelease(t *testing.T) string {
+	t.Helper()
+	all := releases(t)
+	return all[len(all)-1]
+}
+
+// recordingPath has the release in its name, so that the tests fail after a new release until its outcomes are recorded.
+func recordingPath(t *testing.T) string {
+	t.Helper()
+	return fromRoot("test/parity/testdata/outcomes-" + latestRelease(t) + ".txt")
 }
 
 // readLines returns a file's lines, with comments removed. It returns no lines if the file does not exist.
@@ -42,14 +50,26 @@ func readLines(t *testing.T, path string) []string {
 	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
 }
 
-func loadRecording(t *testing.T, release string) recording {
+// readLists reads a file whose lines have the form "FILE: ITEM, ITEM".
+func readLists(t *testing.T, path string) map[string][]string {
 	t.Helper()
-	recorded := recording{}
-	for _, line := range readLines(t, recordingPath(release)) {
-		file, facts, _ := strings.Cut(line, ": ")
-		recorded[file] = strings.Split(facts, ", ")
+	lists := map[string][]string{}
+	for _, line := range readLines(t, path) {
+		file, items, _ := strings.Cut(line, ": ")
+		lists[file] = strings.Split(items, ", ")
 	}
-	return recorded
+	return lists
+}
+
+func loadRecording(t *testing.T) recording {
+	t.Helper()
+	return readLists(t, recordingPath(t))
+}
+
+// loadUpgradeExceptions returns, by input file, the older releases on which the input does not have its recorded outcome.
+func loadUpgradeExceptions(t *testing.T) map[string][]string {
+	t.Helper()
+	return readLists(t, fromRoot("test/parity/testdata/upgrade-exceptions.txt"))
 }
 
 // parentPath drops the last element of a path such as "run0/build". It returns "" for a path with one element.
@@ -90,12 +110,12 @@ func isPromise(fact string) bool {
 // run returns the top-level run that the recorded outcome is about, such as "run0" for "run0/build succeeded".
 func (p promise) run() string { return p.fact[:strings.IndexAny(p.fact, "/ ")] }
 
-// loadWrong reads wrong.txt, which lists the outcomes of earlier releases that were bugs and need not be reproduced.
-// The returned keys have the form "FILE: OUTCOME". Indented lines in wrong.txt explain the bugs.
+// loadWrong reads wrong-outcomes.txt, which lists the recorded outcomes that were bugs and need not be reproduced.
+// The returned keys have the form "FILE: OUTCOME". Indented lines in the file explain the bugs.
 func loadWrong(t *testing.T) map[string]bool {
 	t.Helper()
 	wrong, unexplained := map[string]bool{}, ""
-	for _, line := range readLines(t, fromRoot("test/parity/releases/wrong.txt")) {
+	for _, line := range readLines(t, fromRoot("test/parity/testdata/wrong-outcomes.txt")) {
 		if unexplained = ""; line[0] == ' ' {
 			continue
 		}
@@ -105,21 +125,20 @@ func loadWrong(t *testing.T) map[string]bool {
 		}
 	}
 	if unexplained != "" {
-		t.Fatalf("releases/wrong.txt: %s: add an indented line that says why the release was wrong", unexplained)
+		t.Fatalf("wrong-outcomes.txt: %s: add an indented line that says why the release was wrong", unexplained)
 	}
 	return wrong
 }
 
-// loadPromises returns the outcomes of earlier releases that this version must reproduce, by input file.
+// loadPromises returns the outcomes of the latest release that this version must reproduce, by input file.
 func loadPromises(t *testing.T) map[string][]promise {
 	t.Helper()
-	promises, wrong := map[string][]promise{}, loadWrong(t)
-	for _, release := range releases(t) {
-		for file, facts := range loadRecording(t, release) {
-			for _, fact := range facts {
-				if isPromise(fact) && !wrong[file+": "+fact] {
-					promises[file] = append(promises[file], promise{release, fact})
-				}
+	promises := map[string][]promise{}
+	release, wrong := latestRelease(t), loadWrong(t)
+	for file, facts := range loadRecording(t) {
+		for _, fact := range facts {
+			if isPromise(fact) && !wrong[file+": "+fact] {
+				promises[file] = append(promises[file], promise{release, fact})
 			}
 		}
 	}

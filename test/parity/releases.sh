@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs each given release on a temporary cluster and runs this repository's inputs on it.
-#   releases.sh record COMMIT…    record new inputs in releases/COMMIT.txt (ONLY=pattern: record these again)
+#   releases.sh record COMMIT     record new inputs in testdata/outcomes-COMMIT.txt, for the latest release (ONLY=pattern: record these again)
 #   releases.sh upgrade COMMIT…   pause the recorded inputs between tasks, and upgrade to this checkout
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

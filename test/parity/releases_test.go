@@ -9,27 +9,37 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestEveryYAMLInputHasARecordedOutcomeForEveryRelease(t *testing.T) {
+func TestEveryYAMLInputHasARecordedOutcomeForTheLatestRelease(t *testing.T) {
 	inputs := repositoryInputs(t)
 	slices.Sort(inputs)
-	for _, release := range releases(t) {
-		if diff := cmp.Diff(inputs, slices.Sorted(maps.Keys(loadRecording(t, release)))); diff != "" {
-			t.Errorf("%s is out of date; run make record-releases (-inputs +recorded):\n%s", recordingPath(release), diff)
-		}
+	if diff := cmp.Diff(inputs, slices.Sorted(maps.Keys(loadRecording(t)))); diff != "" {
+		t.Errorf("%s is out of date; run make generate WHAT=outcomes (-inputs +recorded):\n%s", recordingPath(t), diff)
 	}
 }
 
-func TestListOfBugsInEarlierReleasesHasNoStaleEntries(t *testing.T) {
+func TestListOfWrongOutcomesHasNoStaleEntries(t *testing.T) {
 	unused := loadWrong(t)
-	for _, release := range releases(t) {
-		for file, facts := range loadRecording(t, release) {
-			for _, fact := range slices.DeleteFunc(facts, func(fact string) bool { return !isPromise(fact) && !strings.HasPrefix(fact, "TaskRuns ") }) {
-				delete(unused, file+": "+fact)
-			}
+	for file, facts := range loadRecording(t) {
+		for _, fact := range slices.DeleteFunc(facts, func(fact string) bool { return !isPromise(fact) && !strings.HasPrefix(fact, "TaskRuns ") }) {
+			delete(unused, file+": "+fact)
 		}
 	}
 	for entry := range unused {
-		t.Errorf("releases/wrong.txt lists %q, which no release promised; remove it", entry)
+		t.Errorf("wrong-outcomes.txt lists %q, which the latest release did not promise; remove it", entry)
+	}
+}
+
+func TestListOfUpgradeExceptionsHasNoStaleEntries(t *testing.T) {
+	recorded, known := loadRecording(t), releases(t)
+	for file, listed := range loadUpgradeExceptions(t) {
+		if recorded[file] == nil {
+			t.Errorf("upgrade-exceptions.txt lists %s, which is not an input; remove it", file)
+		}
+		for _, release := range listed {
+			if !slices.Contains(known, release) {
+				t.Errorf("upgrade-exceptions.txt lists %s for %s; use a commit from RELEASE_COMMITS in the Makefile", release, file)
+			}
+		}
 	}
 }
 

@@ -39,7 +39,7 @@ var (
 type pausedInput struct {
 	*execution
 
-	taskRuns int         // the number of TaskRuns that the old release created when it ran this file uninterrupted
+	taskRuns int         // the number of TaskRuns that the latest release created when it ran this file uninterrupted
 	pods     []types.UID // the pods that ran before the upgrade
 }
 
@@ -49,12 +49,13 @@ func TestUpgradeBetweenTasks(t *testing.T) {
 	if *release == "" || *upgradeCommand == "" {
 		t.Skip("run make e2e-install")
 	}
-	client, recorded, wrong := newClient(t), loadRecording(t, *release), loadWrong(t)
+	client, recorded, wrong := newClient(t), loadRecording(t), loadWrong(t)
+	exceptions := loadUpgradeExceptions(t)
 	var mu sync.Mutex
 	paused := map[string]*pausedInput{}
 	t.Run("pause", func(t *testing.T) {
 		for _, file := range selected(t, slices.Sorted(maps.Keys(recorded))) {
-			if !canPause(t, file, recorded[file], wrong) {
+			if slices.Contains(exceptions[file], *release) || !canPause(t, file, recorded[file], wrong) {
 				continue
 			}
 			t.Run(file, func(t *testing.T) {
@@ -86,7 +87,7 @@ func TestUpgradeBetweenTasks(t *testing.T) {
 }
 
 // canPause reports whether the upgrade test can use a YAML file. All of the file's runs must be PipelineRuns that succeeded on the
-// earlier release. Files with a known bug (wrong.txt), or with a timeout that could expire during the upgrade, are excluded.
+// latest release. Files with a known bug (wrong-outcomes.txt), or with a timeout that could expire during the upgrade, are excluded.
 func canPause(t *testing.T, file string, facts []string, wrong map[string]bool) bool {
 	t.Helper()
 	text, err := os.ReadFile(fromRoot(file))
