@@ -142,8 +142,8 @@ lint-go: $(BUILD)/bin/golangci-lint ### lint go: run golangci-lint on the main m
 lint-docs: ### lint docs: check the import rules, and the links, commands and quoted code in the docs
 	$(GO) test ./test/lint
 
-interfaces: ### lint interfaces: compare flags, config keys, chart values, routes and metrics with the committed lists (UPDATE=1: record additions)
-	$(GO) test -run '^TestReleased' ./internal/cli ./internal/controller/config ./internal/controller/metrics ./internal/controller/prune ./test/lint
+interfaces: ### lint interfaces: compare flags, config keys, chart values, routes and metrics with their golden files (UPDATE=1: rewrite the files)
+	$(GO) test ./internal/cli $(addprefix ./internal/controller/,config metrics prune) ./test/lint -run 'MatchGoldenList$$' $(if $(UPDATE),-update)
 
 rules: $(BUILD)/bin/promtool ### lint alerts: test the alerting rules with promtool
 	@$(GO) -C hack/tools/manifests run . -out $(CURDIR)/$(BUILD)/rules -version $(VERSION_TAG) >/dev/null

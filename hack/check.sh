@@ -107,6 +107,6 @@ lint 2>&1 | {
 title "Not checked"
 planned unchecked | sed 's/^/  /'
 echo "  other packages that use the changed files, and pipelines on a cluster: make test"
-echo "  slow tests, the race detector, generated files and API compatibility: make unit lint"
+echo "  slow tests, the race detector, generated files and the lists of flags and keys: make unit lint"
 [ $status = 0 ] || die "make check failed; see above"
 say "make check passed"

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/project"
 	"millrace/test/simulation/apiserver"
-	"millrace/test/util/released"
+	"millrace/test/util/golden"
 	"millrace/test/util/require"
 )
 
@@ -36,7 +36,8 @@ func TestReleasedLogAndUsageAreShown(t *testing.T) {
 	require.Contains(t, strings.Join(strings.Fields(out), " "), "test : build (1) 3Mi - - 8m")
 }
 
-func TestReleasedFlagsStillExist(t *testing.T) {
+// hack/tools/manifests builds the chart's schema for flags from this list.
+func TestCommandsAndFlagsMatchGoldenList(t *testing.T) {
 	var entries []string
 	var add func(*cobra.Command)
 	add = func(c *cobra.Command) {
@@ -52,7 +53,7 @@ func TestReleasedFlagsStillExist(t *testing.T) {
 		}
 	}
 	add(App{}.rootCommand(command.Streams{}))
-	released.Check(t, "flags", entries)
+	golden.CompareList(t, "testdata/flags.txt", entries)
 }
 
 // The file has every key that 0.5.0 reads. Do not edit it; add another for a release with new keys.

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"flag"
 	"fmt"
 	"go/parser"
 	"go/token"
@@ -10,9 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-)
 
-var updateAnnotations = flag.Bool("update", false, "rewrite the list of keys in "+annotationsPage)
+	"millrace/test/util/golden"
+)
 
 const annotationsPage = "docs/reference/annotations.md"
 
@@ -63,7 +62,7 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 	case !opened || !closed:
 		t.Fatalf("%s has no markers for the list of keys", annotationsPage)
 	case page == want:
-	case *updateAnnotations:
+	case golden.Updating():
 		if err := os.WriteFile("../../"+annotationsPage, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -8,11 +8,11 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"millrace/test/util/released"
+	"millrace/test/util/golden"
 )
 
-// The names under flags and settings come from the lists of released flags and config keys, which have their own tests.
-func TestReleasedChartValuesKeepTheirSchemaAndDefaults(t *testing.T) {
+// The names under flags and settings come from the golden lists of flags and config keys, which have their own tests.
+func TestChartValuesMatchGoldenList(t *testing.T) {
 	read := func(name string) (content map[string]any) {
 		text, err := os.ReadFile("../../hack/chart/" + name)
 		if err == nil {
@@ -23,7 +23,7 @@ func TestReleasedChartValuesKeepTheirSchemaAndDefaults(t *testing.T) {
 		}
 		return content
 	}
-	released.Check(t, "chart", chartValueEntries(t, "values", read("values.schema.yaml"), read("values.yaml")))
+	golden.CompareList(t, "testdata/chart-values.txt", chartValueEntries(t, "values", read("values.schema.yaml"), read("values.yaml")))
 }
 
 // chartValueEntries describes a value and those below it. A new property or enum member adds an entry. A new constraint changes one.

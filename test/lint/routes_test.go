@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/test/util/released"
+	"millrace/test/util/golden"
 )
 
 // These regular expressions find HTTP routes in the Go source, because a ServeMux cannot list its routes.
@@ -18,7 +18,7 @@ var (
 	routeFolders = []string{".", "internal/controller/manager", "internal/controller/inspect", "internal/controller/webhook"}
 )
 
-func TestReleasedHTTPRoutesStillExist(t *testing.T) {
+func TestHTTPRoutesMatchGoldenList(t *testing.T) {
 	var entries []string
 	for name, text := range sources(t, ".go") {
 		if strings.HasSuffix(name, "_test.go") || !slices.Contains(routeFolders, filepath.Dir(name)) {
@@ -36,5 +36,5 @@ func TestReleasedHTTPRoutesStillExist(t *testing.T) {
 			}
 		}
 	}
-	released.Check(t, "routes", entries)
+	golden.CompareList(t, "testdata/routes.txt", entries)
 }

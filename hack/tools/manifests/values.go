@@ -10,8 +10,11 @@ import (
 	"strings"
 )
 
-// interfaceLists is the directory whose text files list the controller's flags and ConfigMap keys. "make lint" checks that the lists are complete.
-const interfaceLists = "../../../test/util/released/lists"
+// These golden files list the controller's flags and ConfigMap keys. "make lint" checks that they match the code.
+const (
+	flagList      = "../../../internal/cli/testdata/flags.txt"
+	configKeyList = "../../../internal/controller/config/testdata/keys.txt"
+)
 
 // writeValuesSchema converts the chart's values.schema.yaml to JSON, and adds the names and types of the controller's flags and ConfigMap keys.
 func writeValuesSchema(chart string) error {
@@ -22,11 +25,11 @@ func writeValuesSchema(chart string) error {
 	}
 	definitions := object{}
 	for _, d := range []struct{ name, list, prefix string }{
-		{"flags", "flags.txt", "millrace --"},
-		{"feature-flags", "config.txt", "configmap feature-flags "},
-		{"config-defaults", "config.txt", "configmap config-defaults "},
+		{"flags", flagList, "millrace --"},
+		{"feature-flags", configKeyList, "configmap feature-flags "},
+		{"config-defaults", configKeyList, "configmap config-defaults "},
 	} {
-		list, err := os.ReadFile(filepath.Join(interfaceLists, d.list))
+		list, err := os.ReadFile(d.list)
 		if err != nil {
 			return err
 		}

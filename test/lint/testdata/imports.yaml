@@ -202,7 +202,6 @@ test/util/fixture: [crds, internal/engine/variables]
 test/util/golden: []
 test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule]
 test/util/race: []
-test/util/released: []
 test/util/remotes: []
 test/util/require: []
 test/simulation: [crds, internal/base/pac, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/golden]
@@ -228,8 +227,7 @@ internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/cl
   internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources,
   internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg,
   internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
-  test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/released, test/util/require, test/util/testserver, test/util/testterminal, wire,
-  workqueue]
+  test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
@@ -312,7 +310,7 @@ internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/control
 internal/cli/worktree: [crds, internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
   test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/shard,
-  internal/controller/tracing, internal/network/egress, internal/network/imagelookup, test/util/golden, test/util/released, test/util/require]
+  internal/controller/tracing, internal/network/egress, internal/network/imagelookup, test/util/golden, test/util/require]
 internal/controller/config/option: []
 internal/base/deepcopy: [crds]
 internal/remote/dryrun: [crds, internal/api/validation, internal/engine/resolution, reconcile/call]
@@ -336,7 +334,7 @@ internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
   internal/controller/runs, internal/controller/settings, internal/controller/shard, internal/controller/tracing, internal/controller/webhook,
   internal/engine/features, internal/engine/features/prestart, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector, test/util/golden,
-  test/util/reconciletest, test/util/released, test/util/require, test/util/testserver, wire, workqueue]
+  test/util/reconciletest, test/util/require, test/util/testserver, wire, workqueue]
 internal/base/kubeletvars: []
 internal/base/notes: []
 internal/base/pac: []
@@ -354,7 +352,7 @@ internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalq
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, internal/engine/coschedule, reconcile, reconcile/call, wire, workqueue]
 internal/controller/cloudevents: [crds, indexer, internal/api/conversion, reconcile/call, wire]
 internal/controller/prune: [crds, fifo, indexer, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver,
-  test/util/released, test/util/require, test/util/testserver, wire]
+  test/util/golden, test/util/require, test/util/testserver, wire]
 internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/engine/coschedule,
   internal/engine/pipelinerun, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector,
@@ -393,7 +391,7 @@ test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
   test/util/testserver, transform, wire, workqueue]
-test/lint: [crds, test/util/released]
+test/lint: [crds, test/util/golden]
 test/operate: [crds, internal/engine/coschedule, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, internal/controller/webhook, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule,

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,6 +32,13 @@ func Compare(tb testing.TB, file, got string) {
 	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
 		tb.Errorf("the output differs from %s, which go test -update rewrites (-want +got):\n%s", file, diff)
 	}
+}
+
+// CompareList is Compare for a set of entries. The file has them in sorted order, one on each line.
+func CompareList(tb testing.TB, file string, entries []string) {
+	tb.Helper()
+	sorted := slices.Compact(slices.Sorted(slices.Values(entries)))
+	Compare(tb, file, strings.Join(sorted, "\n")+"\n")
 }
 
 // Run starts a subtest for each file NAME.yaml in dir. The subtest calls record with that file, and compares the returned text with NAME.golden.

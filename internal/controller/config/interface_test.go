@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"millrace/internal/controller/settings"
-	"millrace/test/util/released"
+	"millrace/test/util/golden"
 )
 
-func TestReleasedConfigKeysStillExist(t *testing.T) {
+// hack/tools/manifests builds the chart's schema for settings from this list.
+func TestConfigKeysMatchGoldenList(t *testing.T) {
 	entries := []string{"file apiVersion: " + APIVersion, "file kind: " + Kind}
 	for _, r := range new(Config).Rows() {
 		for name := range strings.SplitSeq(r.Env, ", ") {
@@ -21,5 +22,5 @@ func TestReleasedConfigKeysStillExist(t *testing.T) {
 	for _, k := range settings.Keys() {
 		entries = append(entries, "configmap "+k.ConfigMap+" "+k.Name)
 	}
-	released.Check(t, "config", entries)
+	golden.CompareList(t, "testdata/keys.txt", entries)
 }

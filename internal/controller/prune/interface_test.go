@@ -4,11 +4,11 @@ import (
 	"reflect"
 	"testing"
 
-	"millrace/test/util/released"
+	"millrace/test/util/golden"
 )
 
-func TestReleasedPolicyKeysStillExist(t *testing.T) {
-	released.Check(t, "pruner", policyKeys(globalConfigKey, reflect.TypeFor[globalSpec]()))
+func TestPolicyKeysMatchGoldenList(t *testing.T) {
+	golden.CompareList(t, "testdata/policy-keys.txt", policyKeys(globalConfigKey, reflect.TypeFor[globalSpec]()))
 }
 
 // policyKeys returns the JSON path of every leaf field of t. The global policy type includes all per-namespace fields.

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/test/util/released"
+	"millrace/test/util/golden"
 )
 
-func TestReleasedMetricsStillExist(t *testing.T) {
+func TestMetricsMatchGoldenList(t *testing.T) {
 	var entries []string
 	for _, f := range own(t) {
 		entries = append(entries, fmt.Sprintf("%s{%s} %s", f.GetName(), strings.Join(labelsOf(f), ","), strings.ToLower(f.GetType().String())))
 	}
-	released.Check(t, "metrics", entries)
+	golden.CompareList(t, "testdata/metrics.txt", entries)
 }
