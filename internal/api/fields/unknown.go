@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/internal/base/editdistance"
 )
 
 // maxUnknownFields limits Report.Unknown, which bounds the time spent on suggestions.
@@ -119,30 +121,9 @@ func closestName(name string, known []string) (best string) {
 		if max(len(name)-len(candidate), len(candidate)-len(name)) > limit {
 			continue
 		}
-		if d := editDistance(name, strings.ToLower(candidate)); d <= limit && d < bestDistance {
+		if d := editdistance.WithSwaps(name, strings.ToLower(candidate)); d <= limit && d < bestDistance {
 			best, bestDistance = candidate, d
 		}
 	}
 	return best
-}
-
-// editDistance returns the optimal string alignment distance, which counts a swap as one edit.
-func editDistance(a, b string) int {
-	d := make([][]int, len(a)+1)
-	for i := range d {
-		d[i] = make([]int, len(b)+1)
-		for j := range d[i] {
-			switch {
-			case i == 0 || j == 0:
-				d[i][j] = i + j
-			case a[i-1] == b[j-1]:
-				d[i][j] = d[i-1][j-1]
-			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
-				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-2][j-2])
-			default:
-				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-1][j-1])
-			}
-		}
-	}
-	return d[len(a)][len(b)]
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"millrace/internal/base/editdistance"
 	"millrace/internal/base/yamlread"
 )
 
@@ -20,7 +21,7 @@ func suggest(written string, known []string, fallback string) string {
 		return fallback
 	}
 	best := yamlread.Nearest(written, known)
-	if best == "" || yamlread.Distance(strings.ToLower(written), strings.ToLower(best)) > 2 {
+	if best == "" || editdistance.Levenshtein(strings.ToLower(written), strings.ToLower(best)) > 2 {
 		return fallback
 	}
 	return fmt.Sprintf("did you mean %q?", best)

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/editdistance"
 	"millrace/internal/base/pac"
 	"millrace/internal/base/yamlread"
 	"millrace/wire"
@@ -156,5 +157,5 @@ func isMeantForPruner(key string) bool {
 }
 
 func withinEditDistance(edits int, a, b string) bool {
-	return max(len(a)-len(b), len(b)-len(a)) <= edits && yamlread.Distance(a, b) <= edits
+	return max(len(a)-len(b), len(b)-len(a)) <= edits && editdistance.Levenshtein(a, b) <= edits
 }

@@ -29,7 +29,7 @@ crds: [internal/api/fields, internal/base/fastjson]
 internal/api/conversion: [crds]
 internal/api/defaulting: [crds]
 internal/api/expression: [test/util/cputime]
-internal/api/fields: []
+internal/api/fields: [internal/base/editdistance]
 internal/api/graph: [crds, internal/api/reference, internal/base/jsontree]
 internal/api/reference: [crds, test/util/cputime]
 internal/api/validation: [crds, internal/api/defaulting, internal/api/expression, internal/api/fields, internal/api/graph, internal/api/reference,
@@ -276,8 +276,9 @@ internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   internal/engine/variables, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
-  internal/api/validation, internal/base/cachespec, internal/base/pac, internal/base/pure, internal/base/yamlread, internal/cli/runspec, internal/cli/worktree,
-  internal/controller/webhook, internal/engine/variables, internal/remote/resolver, test/util/cputime, test/util/require]
+  internal/api/validation, internal/base/cachespec, internal/base/editdistance, internal/base/pac, internal/base/pure, internal/base/yamlread,
+  internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver, test/util/cputime,
+  test/util/require]
 internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, internal/api/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
   internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
@@ -340,6 +341,7 @@ internal/base/notes: []
 internal/base/pac: []
 internal/base/buildtools: [test/util/filetest, test/util/require]
 internal/base/cachespec: [internal/base/buildtools]
+internal/base/editdistance: []
 internal/base/velero: []
 internal/base/mounted: [test/util/require]
 internal/base/pure: []
@@ -351,14 +353,14 @@ internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalq
   test/util/require, wire, workqueue]
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, internal/engine/coschedule, reconcile, reconcile/call, wire, workqueue]
 internal/controller/cloudevents: [crds, indexer, internal/api/conversion, reconcile/call, wire]
-internal/controller/prune: [crds, fifo, indexer, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call, test/simulation/apiserver,
-  test/util/golden, test/util/require, test/util/testserver, wire]
+internal/controller/prune: [crds, fifo, indexer, internal/base/editdistance, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call,
+  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver, wire]
 internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/engine/coschedule,
   internal/engine/pipelinerun, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector,
   test/util/require, test/util/tracetest, wire, workqueue]
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
-internal/base/yamlread: [test/util/require]
+internal/base/yamlread: [internal/base/editdistance, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
