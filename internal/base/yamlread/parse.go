@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+
+	"millrace/internal/base/utf8text"
 )
 
 // A syntaxTree is the first non-empty document of an input, parsed and checked against the limits.
@@ -25,9 +25,10 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	if len(data) > MaxBytes {
 		return syntaxTree{}, tooLargeError()
 	}
-	text, err := toUTF8(data)
+	text := utf8text.Decode(data)
 	switch {
-	case err != nil:
+	case !utf8.Valid(text):
+		err = &Error{Message: "invalid YAML: the document is not text: save it as UTF-8"}
 	case Indicators(text) > maxIndicators:
 		err = tooManyIndicatorsError()
 	case json.Valid(text):
@@ -44,18 +45,6 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	}
 	parsed.aliasBytes = m.aliasBytes
 	return parsed, nil
-}
-
-// toUTF8 strips a byte order mark and converts UTF-16, both of which Windows editors write.
-func toUTF8(data []byte) ([]byte, error) {
-	if utf8.Valid(data) {
-		return bytes.TrimPrefix(data, []byte("\ufeff")), nil
-	}
-	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
-	if err != nil || !utf8.Valid(text) {
-		return nil, &Error{Message: "invalid YAML: the document is not text: save it as UTF-8"}
-	}
-	return text, nil
 }
 
 func parseYAML(text []byte) (root *yaml.Node, trailingErr *Error, err error) {

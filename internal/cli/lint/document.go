@@ -89,7 +89,6 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 	if !d.file.namedByUser && !mayBeTekton(d.text) {
 		return
 	}
-	invalidBytes := d.replaceInvalidBytes()
 	d.maskPlaceholders(cfg.IsPlaceholder)
 	content, err := batch.Read(d.text, d.lineOffset)
 	var value any
@@ -101,21 +100,12 @@ func (d *document) load(batch *yamlread.Batch, cfg Config) {
 		return
 	}
 	before := len(d.file.objects)
-	severity := Warning
-	if len(invalidBytes) > 0 && hasGarbledValue(value) {
-		severity = Error
-	}
 	value = d.fillPlaceholders(value, cfg.PlaceholderValues)
 	d.addObjects(value, "", nil, cfg)
 	if len(d.file.objects) == before {
 		return
 	}
 	d.file.documents = append(d.file.documents, d)
-	for _, invalid := range invalidBytes {
-		for _, o := range d.file.objects[before:] { // each object gets the finding; finishFindings removes the duplicates from the report
-			d.addFinding(o, &yamlv3.Node{Line: invalid.Line, Column: invalid.Column}, ruleSyntax, severity, "", invalid.Message)
-		}
-	}
 	d.checkText(d.file.objects[before], content)
 	for _, respelt := range content.Respelt {
 		for _, o := range d.file.objects[before:] {

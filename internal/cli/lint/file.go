@@ -10,11 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"millrace/crds"
+	"millrace/internal/base/utf8text"
 	"millrace/internal/base/yamlread"
 	"millrace/internal/cli/worktree"
 )
@@ -162,7 +161,7 @@ func (f *file) readText(from io.Reader) ([]byte, error) {
 		}
 		from = opened
 	}
-	from = transform.NewReader(from, unicode.BOMOverride(transform.Nop))
+	from = utf8text.NewReader(from)
 	_, err := buffer.ReadFrom(io.LimitReader(from, maxFileSize+1))
 	text := buffer.Bytes()
 	switch {

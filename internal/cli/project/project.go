@@ -9,7 +9,6 @@
 package project
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -21,6 +20,7 @@ import (
 	"slices"
 	"strings"
 
+	"millrace/internal/base/utf8text"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/worktree"
 )
@@ -146,5 +146,5 @@ func mayBeTekton(path string) bool {
 		return false
 	}
 	text, err := os.ReadFile(path)
-	return err != nil || tektonObject.Match(bytes.ReplaceAll(text, []byte{0}, nil)) // UTF-16 has a zero byte beside each ASCII character
+	return err != nil || tektonObject.Match(utf8text.Decode(text))
 }

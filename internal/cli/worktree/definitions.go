@@ -12,10 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"millrace/crds"
+	"millrace/internal/base/utf8text"
 	"millrace/internal/cli/git"
 	"millrace/internal/files/edits"
 )
@@ -43,7 +41,7 @@ func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 			parents, _ := git.In(s.Root).Run(ctx, append(unpushedLog("--format=%P"), ":(literal)"+name)...)
 			for _, revision := range append([]string{"HEAD"}, strings.Fields(parents)...) {
 				text, _ := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name)
-				versions = append(versions, asUTF8(text))
+				versions = append(versions, string(utf8text.Decode([]byte(text))))
 			}
 		}
 		if text := strings.Join(versions, ""); strings.Contains(text, crds.Group) || strings.Contains(text, "ConfigMap") || strings.Contains(text, "Secret") {
@@ -89,11 +87,5 @@ func (s Source) text(name string, limit int64) string {
 	}
 	defer file.Close()
 	content, _ := io.ReadAll(io.LimitReader(file, limit))
-	return asUTF8(string(content))
-}
-
-// asUTF8 decodes a text that starts with a byte order mark, as kubectl does.
-func asUTF8(text string) string {
-	decoded, _, _ := transform.String(unicode.BOMOverride(transform.Nop), text) // the decoder replaces invalid input
-	return decoded
+	return string(utf8text.Decode(content))
 }

@@ -276,9 +276,9 @@ internal/cli/gitdir: [internal/cli/git, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   internal/engine/variables, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
-  internal/api/validation, internal/base/cachespec, internal/base/editdistance, internal/base/pac, internal/base/pure, internal/base/yamlread,
-  internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver, test/util/cputime,
-  test/util/require]
+  internal/api/validation, internal/base/cachespec, internal/base/editdistance, internal/base/pac, internal/base/pure, internal/base/utf8text,
+  internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver,
+  test/util/cputime, test/util/require]
 internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, internal/api/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
   internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
@@ -289,7 +289,7 @@ internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/
 internal/cli/preflight: [crds, internal/api/validation, internal/base/pure, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/features/rerun, internal/engine/resolution,
   internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
-internal/cli/project: [internal/base/yamlread, internal/cli/git, internal/cli/worktree]
+internal/cli/project: [internal/base/utf8text, internal/base/yamlread, internal/cli/git, internal/cli/worktree]
 internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster,
   internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/engine/coschedule, internal/engine/features/concurrency,
   internal/engine/features/rerun, internal/engine/pipelinerun, internal/engine/resolution, internal/engine/variables, internal/objectstate, internal/origin,
@@ -308,8 +308,8 @@ internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/c
 internal/cli/usage: [crds, internal/base/pure, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,
   test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
-internal/cli/worktree: [crds, internal/base/pure, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits, internal/files/uploads,
-  test/util/filetest, test/util/require]
+internal/cli/worktree: [crds, internal/base/pure, internal/base/utf8text, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits,
+  internal/files/uploads, test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/shard,
   internal/controller/tracing, internal/network/egress, internal/network/imagelookup, test/util/golden, test/util/require]
 internal/controller/config/option: []
@@ -345,6 +345,7 @@ internal/base/editdistance: []
 internal/base/velero: []
 internal/base/mounted: [test/util/require]
 internal/base/pure: []
+internal/base/utf8text: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp, test/util/require]
 internal/remote/resolver: [crds, internal/api/fields, internal/base/yamlread, internal/engine/resolution, internal/network/egress, internal/network/registry,
   internal/remote/resolver/git, test/util/remotes]
@@ -360,7 +361,7 @@ internal/controller/settings: [crds, internal/api/validation, internal/base/yaml
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector,
   test/util/require, test/util/tracetest, wire, workqueue]
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
-internal/base/yamlread: [internal/base/editdistance, test/util/require]
+internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
