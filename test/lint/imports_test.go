@@ -36,14 +36,14 @@ var forbidden = []string{
 }
 
 type pkg struct {
-	ImportPath                         string
+	ImportPath, Name                   string
 	Imports, TestImports, XTestImports []string
 	Deps                               []string
 }
 
 func packages(t *testing.T) (all []pkg) {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-tags", "e2e", "-json=ImportPath,Deps,Imports,TestImports,XTestImports", "./...")
+	cmd := exec.Command("go", "list", "-tags", "e2e", "-json=ImportPath,Name,Deps,Imports,TestImports,XTestImports", "./...")
 	cmd.Dir = "../.."
 	out, err := cmd.Output()
 	if err != nil {
