@@ -15,14 +15,14 @@ import (
 )
 
 // repositoryInputs returns the repository's YAML files that start a run and that need only an empty namespace. It skips the
-// directories bench/ and crds/, whose files are serialization fixtures that cannot run.
+// directories bench/, crds/ and internal/api/, whose files are serialization fixtures that cannot run.
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
 	check(t, fs.WalkDir(os.DirFS(fromRoot(".")), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && path != "." && (path[0] == '.' || slices.Contains([]string{"bench", "crds", "devcluster", "dist"}, path)):
+		case entry.IsDir() && path != "." && (path[0] == '.' || slices.Contains([]string{"bench", "crds", "devcluster", "dist", "internal/api"}, path)):
 			return fs.SkipDir
 		case strings.HasSuffix(path, ".yaml") && slices.ContainsFunc(kindsIn(t, path), isRunKind):
 			files = append(files, path)
