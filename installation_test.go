@@ -19,9 +19,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"k8s.io/client-go/rest"
 
-	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/test/simulation/apiserver"
+	"millrace/test/util/configtest"
 )
 
 // An installation runs the controller and its webhook against a simulated API server to which the install manifests were applied.
@@ -174,7 +174,7 @@ func (i *installation) newReplica(t *testing.T, name string) *replica {
 func (r *replica) start() {
 	r.t.Helper()
 	flags := []string{"--pod-name=" + r.name, "--entrypoint-image=registry.example.com/millrace", "--leader-elect=false"}
-	cfg, err := config.Parse(append(flags, r.flags...), func(string) string { return "" })
+	cfg, err := configtest.FromFlags(append(flags, r.flags...))
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -28,10 +28,10 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/test/simulation"
 	"millrace/test/simulation/schedule"
+	"millrace/test/util/configtest"
 	"millrace/test/util/race"
 )
 
@@ -85,7 +85,7 @@ func runController(ctx context.Context, on simulation.Machine, collector http.Ro
 		"--debug-bind-address=",   // a simulated machine has only one listener
 		"--webhook-bind-address=", // disable the webhook, whose random TLS keys would make simulations nondeterministic
 	}, more...)
-	cfg, err := config.Parse(args, func(string) string { return "" })
+	cfg, err := configtest.FromFlags(args)
 	if err != nil {
 		return err
 	}

@@ -19,17 +19,17 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/runs"
 	"millrace/internal/engine/pipelinerun"
+	"millrace/test/util/configtest"
 	"millrace/wire"
 )
 
 // newTestApp wires the informers and controllers for all namespaces, without starting them.
 func newTestApp(t *testing.T, server http.RoundTripper, flags ...string) *app {
 	t.Helper()
-	cfg, err := config.Parse(append(flags, "--entrypoint-image=registry.example.com/millrace", "--pack-after=0"), func(string) string { return "" })
+	cfg, err := configtest.FromFlags(append(flags, "--entrypoint-image=registry.example.com/millrace", "--pack-after=0"))
 	if err != nil {
 		t.Fatal(err)
 	}

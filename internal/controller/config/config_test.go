@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/spf13/pflag"
 
 	"millrace/internal/controller/tracing"
 	"millrace/test/util/require"
@@ -21,7 +22,7 @@ func TestFlagsOverrideEnvironmentWhichOverridesFile(t *testing.T) {
 	env := func(k string) string {
 		return map[string]string{"CONFIG_FILE": file, "WORKERS": "3", "RESYNC_PERIOD": "1m", "SYSTEM_NAMESPACE": "ci"}[k]
 	}
-	c, err := Parse([]string{"--workers=5", "--leader-elect=false", "--managed-by=a, b", "--resolvers=git,hub", "-v=4"}, env)
+	c, err := parse([]string{"--workers=5", "--leader-elect=false", "--managed-by=a, b", "--resolvers=git,hub", "-v=4"}, env)
 	require.NoError(t, err)
 	if c.Workers != 5 || c.Resync != time.Minute || c.Drain != 3*time.Second || c.Namespace != "ci" || c.LeaderElect || c.Bind != ":9090" || c.Verbosity != 4 {
 		t.Errorf("got %+v", c)
@@ -37,9 +38,9 @@ func TestFlagsOverrideEnvironmentWhichOverridesFile(t *testing.T) {
 // Existing manifests use these flag spellings, so they must keep working.
 func TestFlagsAcceptSpaceEqualsAndShorthandSyntax(t *testing.T) {
 	for _, args := range [][]string{{"--leader-elect"}, {"--leader-elect=true"}, {"--workers", "7"}, {"-v", "2"}, {"-v=2"}, {"--v=2"}, {"--managed-by="}} {
-		_, err := Parse(args, none)
+		_, err := parse(args, none)
 		if wrong := args[0] == "--managed-by="; (err != nil) != wrong {
-			t.Errorf("Parse(%q) returned %v; want an error: %t", args, err, wrong)
+			t.Errorf("parse(%q) returned %v; want an error: %t", args, err, wrong)
 		}
 	}
 }
@@ -112,7 +113,7 @@ func TestInvalidSettingErrorsNameTheOption(t *testing.T) {
 			if c.file != "" || name == "empty" {
 				c.args = append(c.args, "--config="+require.TempFile(t, "millrace.yaml", c.file))
 			}
-			_, err := Parse(c.args, func(k string) string { return c.env[k] })
+			_, err := parse(c.args, func(k string) string { return c.env[k] })
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("error %v does not say %s", err, c.want)
 			}
@@ -133,8 +134,8 @@ func TestUnusualButValidFlagCombinationsAreAccepted(t *testing.T) {
 		"no leader election":       {"--leader-elect=false", "--leader-elect-lease-duration=0s"},
 		"watches own namespace":    {"--namespace=team-a", "--watch-namespace=team-a"},
 	} {
-		if _, err := Parse(args, none); err != nil {
-			t.Errorf("%s: Parse returned %v, want nil", name, err)
+		if _, err := parse(args, none); err != nil {
+			t.Errorf("%s: parse returned %v, want nil", name, err)
 		}
 	}
 }
@@ -175,7 +176,7 @@ func TestOpenTelemetryVariablePrecedence(t *testing.T) {
 		if c.file != "" {
 			c.args = append(c.args, "--config="+require.TempFile(t, "millrace.yaml", header+c.file))
 		}
-		got, err := Parse(c.args, func(k string) string { return c.env[k] })
+		got, err := parse(c.args, func(k string) string { return c.env[k] })
 		c.want.SamplingRatePerMillion = 1e6
 		if diff := cmp.Diff(c.want, got.Tracing, cmpopts.IgnoreFields(tracing.Config{}, "Trace")); err != nil || diff != "" {
 			t.Errorf("%s: %v\n%s", name, err, diff)
@@ -210,7 +211,7 @@ func TestConfigFileAcceptsCommonYAML(t *testing.T) {
 		"BOM and CRLF":     "\ufeff" + strings.ReplaceAll("---\n"+body, "\n", "\r\n"),
 		"UTF-16":           "\xff\xfe" + strings.Join(strings.Split(body, ""), "\x00") + "\x00",
 	} {
-		c, err := Parse([]string{"--config=" + require.TempFile(t, "millrace.yaml", text)}, none)
+		c, err := parse([]string{"--config=" + require.TempFile(t, "millrace.yaml", text)}, none)
 		if err != nil || c.Resync != 0 || c.Workers != 3 || c.PackAfter != 10*time.Minute || c.LogFormat != "text" {
 			t.Errorf("%s: got %+v, error %v", name, c, err)
 		}
@@ -258,4 +259,15 @@ func TestCommitHashIsParsedFromTheVersion(t *testing.T) {
 			t.Errorf("commit(%q) = %q, want %q", version, got, want)
 		}
 	}
+}
+
+// parse reads the configuration from arguments and an environment, as the command does.
+func parse(args []string, getenv func(string) string) (Config, error) {
+	flags := pflag.NewFlagSet("millrace", pflag.ContinueOnError)
+	AddFlags(flags)
+	if err := flags.Parse(args); err != nil {
+		return Config{}, err
+	}
+	c, _, err := Read(flags, getenv)
+	return c, err
 }

@@ -35,17 +35,6 @@ const (
 	flagPrecedence
 )
 
-// Parse parses args as flags and then calls Read.
-func Parse(args []string, getenv func(string) string) (Config, error) {
-	flags := pflag.NewFlagSet("millrace", pflag.ContinueOnError)
-	AddFlags(flags)
-	if err := flags.Parse(args); err != nil {
-		return Config{}, err
-	}
-	c, _, err := Read(flags, getenv)
-	return c, err
-}
-
 // AddFlags registers a flag for each option. Call Read after parsing to get the Config.
 func AddFlags(flags *pflag.FlagSet) {
 	flags.SortFlags = false

@@ -19,6 +19,7 @@ import (
 
 	"millrace/internal/controller/config"
 	"millrace/reconcile"
+	"millrace/test/util/configtest"
 	"millrace/test/util/require"
 )
 
@@ -94,7 +95,7 @@ func (h holder) Describe() string   { return LeaseName }
 
 func defaultConfig(t *testing.T) config.Config {
 	t.Helper()
-	cfg, err := config.Parse(nil, func(string) string { return "" })
+	cfg, err := configtest.FromFlags(nil)
 	require.NoError(t, err)
 	return cfg
 }

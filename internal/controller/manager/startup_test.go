@@ -16,10 +16,10 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
 
-	"millrace/internal/controller/config"
 	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/internal/engine/taskrun"
+	"millrace/test/util/configtest"
 )
 
 // A scriptedServer returns its scripted responses in order, and normal responses after that.
@@ -74,7 +74,7 @@ func (reset) RoundTrip(*http.Request) (*http.Response, error) {
 // newStartup returns clients for server and a startup runner that has not run yet.
 func newStartup(t *testing.T, server http.RoundTripper, flags ...string) (*Clients, *startupRunner) {
 	t.Helper()
-	cfg, err := config.Parse(flags, func(string) string { return "" })
+	cfg, err := configtest.FromFlags(flags)
 	must(t, err)
 	registry := metrics.New()
 	api, err := newClients(cfg, &rest.Config{Host: "http://apiserver", Transport: server}, registry, nil, nil)

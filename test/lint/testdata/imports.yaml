@@ -195,6 +195,7 @@ internal/engine/variables: [crds, internal/api/defaulting, internal/api/expressi
 test/util/audit: []
 test/util/benchmark: []
 test/util/cgroup: []
+test/util/configtest: [internal/controller/config]
 test/util/cputime: []
 test/util/filetest: []
 test/faultproxy: []
@@ -323,14 +324,14 @@ internal/base/hook: []
 internal/base/imageconfig: []
 internal/base/jsontree: [crds, test/util/require]
 internal/controller/inspect: [fifo, handler, indexer, predicate, reconcile, reflector, test/util/golden, test/util/require, wire, workqueue]
-internal/controller/leader: [internal/controller/config, internal/controller/shard, reconcile, test/simulation/apiserver, test/util/race, test/util/require,
-  test/util/testserver]
+internal/controller/leader: [internal/controller/config, internal/controller/shard, reconcile, test/simulation/apiserver, test/util/configtest, test/util/race,
+  test/util/require, test/util/testserver]
 internal/controller/manager: [crds, fifo, handler, indexer, internal/api/defaulting, internal/api/validation, internal/controller/cloudevents,
   internal/controller/config, internal/controller/events, internal/controller/guard, internal/controller/inspect, internal/controller/leader,
   internal/controller/metrics, internal/controller/prune, internal/controller/runs, internal/controller/settings, internal/controller/shard,
   internal/controller/tracing, internal/controller/webhook, internal/controller/webhook/certificate, internal/engine/pipelinerun, internal/engine/resolution,
   internal/engine/taskrun, internal/network/egress, internal/network/imagelookup, internal/network/plainhttp, internal/network/registry, internal/remote/dryrun,
-  internal/remote/resolver, reconcile, reconcile/call, reflector, test/util/require, transform, wire, workqueue]
+  internal/remote/resolver, reconcile, reconcile/call, reflector, test/util/configtest, test/util/require, transform, wire, workqueue]
 internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
   internal/controller/runs, internal/controller/settings, internal/controller/shard, internal/controller/tracing, internal/controller/webhook,
