@@ -61,7 +61,7 @@ func newFixture(tb testing.TB) *fixture {
 		handler.Enqueue("taskruns", r.queue), handler.Enqueue("taskruns", r.control.Dropped("its spec has not changed"))))
 	startInformer("pods", handler.EnqueueOwner("pods", schema.GroupKind{Group: "tekton.dev", Kind: "TaskRun"}, r.queue))
 	r.pool = reconcile.NewPool("taskrun", r.queue, func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) { return r.fn(ctx, key) },
-		reconcile.PoolConfig{Workers: 2, Trace: r.control.Pool(reconcile.Trace{})})
+		reconcile.PoolConfig{Workers: 2, ThrottleHotLoops: true, Trace: r.control.Pool(reconcile.Trace{})})
 	r.control.Attach(r.queue, r.pool)
 	go func() { ended <- r.pool.Run(ctx) }()
 	r.stop = func() {
