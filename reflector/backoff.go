@@ -49,12 +49,12 @@ func (b Backoff) baseDelay(failures int) time.Duration {
 	return min(step, limit)
 }
 
-// backOff waits out the delay of the BackingOff and Suspended states.
-func (r *Reflector) backOff(ctx context.Context, m loopState) requestResult {
-	delay := r.cfg.Backoff.delay(m.consecutiveFailures, m.retryAfter, r.random)
-	r.cfg.Trace.onFailure(Failure{In: m.failedInState, Err: m.err, Failures: m.consecutiveFailures, Wait: delay})
+// sleepForBackoff waits out the delay of the BackingOff and Suspended states.
+func (r *Reflector) sleepForBackoff(ctx context.Context, m loopState) requestResult {
+	delay := r.cfg.Backoff.delay(m.backoff.failures, m.backoff.retryAfter, r.random)
+	r.cfg.Trace.onFailure(Failure{In: m.backoff.failedIn, Err: m.err, Failures: m.backoff.failures, Wait: delay})
 	klog.FromContext(ctx).Info("List or watch failed; retrying",
-		"resource", r.resource, "state", m.failedInState, "failures", m.consecutiveFailures, "wait", delay, "err", m.err)
+		"resource", r.resource, "state", m.backoff.failedIn, "failures", m.backoff.failures, "wait", delay, "err", m.err)
 
 	return r.sleep(ctx, m, delay)
 }

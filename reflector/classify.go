@@ -149,9 +149,9 @@ func retryAfter(err error) time.Duration {
 	return min(max(requested, 0), maxRetryAfter)
 }
 
-// withRequestError returns result updated with the error that ended the request, which may be nil.
+// classifyRequestError returns result updated with the error that ended the request, which may be nil.
 // Errors are ignored once ctx is done, because the server did not cause them.
-func (r *Reflector) withRequestError(ctx context.Context, result requestResult, operation string, err error) requestResult {
+func (r *Reflector) classifyRequestError(ctx context.Context, result requestResult, operation string, err error) requestResult {
 	result.endedAt = time.Now()
 	if ctx.Err() != nil {
 		result.reason = endStopped
@@ -167,14 +167,14 @@ func (r *Reflector) withRequestError(ctx context.Context, result requestResult, 
 	return result
 }
 
-// withStreamError is like withRequestError, for a stream that the server accepted. eofErr is the
+// classifyStreamError is like classifyRequestError, for a stream that the server accepted. eofErr is the
 // error to report if the server closed the stream cleanly.
-func (r *Reflector) withStreamError(ctx context.Context, s *responseStream, result requestResult, operation string, err, eofErr error) requestResult {
+func (r *Reflector) classifyStreamError(ctx context.Context, s *responseStream, result requestResult, operation string, err, eofErr error) requestResult {
 	err = s.cancelCauseOr(err)
 	if isEOF(err) {
-		result = r.withRequestError(ctx, result, operation, eofErr)
+		result = r.classifyRequestError(ctx, result, operation, eofErr)
 	} else {
-		result = r.withRequestError(ctx, result, operation, err)
+		result = r.classifyRequestError(ctx, result, operation, err)
 	}
 	switch {
 	case result.reason != endUnreachable:

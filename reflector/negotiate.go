@@ -38,7 +38,7 @@ func acceptProtobufOrJSON(parameter string) string {
 // acceptHeader returns the first header that the server has not rejected.
 func (r *Reflector) acceptHeader(m loopState) string {
 	headers := r.cfg.acceptHeaders()
-	return headers[len(headers)-1-m.acceptHeadersLeft]
+	return headers[len(headers)-1-m.server.acceptHeadersLeft]
 }
 
 var errTableResponse = errors.New("the response is a Table; check for a proxy that adds as=Table to the Accept header")

@@ -61,5 +61,5 @@ func (r *Reflector) sleep(ctx context.Context, m loopState, delay time.Duration)
 // during an outage, and at most once per maxBackoff. Otherwise, if only this resource were failing,
 // successful requests for other resources would keep ending its backoff.
 func (m loopState) canInterruptBackoff(now time.Time, maxBackoff time.Duration) bool {
-	return m.inOutage && now.Sub(m.lastBackoffInterruptedAt) >= maxBackoff
+	return m.backoff.inOutage && now.Sub(m.backoff.interruptedAt) >= maxBackoff
 }

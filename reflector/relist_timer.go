@@ -28,7 +28,7 @@ type relistTimer struct {
 // newRelistTimer returns the timer for a watch, already started if m needs a relist.
 func newRelistTimer(m loopState, s *responseStream) *relistTimer {
 	t := &relistTimer{cancel: s.cancel, delay: m.relistTimeout()}
-	if m.needsRelist {
+	if m.skipped.needsRelist {
 		t.start()
 	}
 	return t
@@ -47,5 +47,5 @@ func (t *relistTimer) stop() {
 }
 
 func (m loopState) relistTimeout() time.Duration {
-	return relistDelay << min(m.relistsForSkippedObjects, maxRelistDoublings)
+	return relistDelay << min(m.skipped.relists, maxRelistDoublings)
 }

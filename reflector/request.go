@@ -18,7 +18,7 @@ func (r *Reflector) newRequest(namespace, accept string) *rest.Request {
 // therefore sets "Connection: close", so that later requests dial a new connection.
 func (r *Reflector) newListOrWatchRequest(m loopState) *rest.Request {
 	request := r.newRequest(r.cfg.Namespace, r.acceptHeader(m))
-	if m.connMayBeDead {
+	if m.health.connMayBeDead {
 		request.SetHeader("Connection", "close")
 	}
 	return request
@@ -27,7 +27,7 @@ func (r *Reflector) newListOrWatchRequest(m loopState) *rest.Request {
 // selectorOptions returns the configured selectors that the server supports.
 func (r *Reflector) selectorOptions(m loopState) metav1.ListOptions {
 	opts := metav1.ListOptions{LabelSelector: r.cfg.LabelSelector, FieldSelector: r.cfg.FieldSelector}
-	if m.useShardSelector {
+	if m.server.useShardSelector {
 		opts.ShardSelector = r.cfg.ShardSelector
 	}
 	return opts
@@ -35,13 +35,13 @@ func (r *Reflector) selectorOptions(m loopState) metav1.ListOptions {
 
 func (r *Reflector) firstPageOptions(m loopState) metav1.ListOptions {
 	opts := r.selectorOptions(m)
-	if !m.disablePaging && r.cfg.PageSize > 0 {
+	if !m.nextList.disablePaging && r.cfg.PageSize > 0 {
 		opts.Limit = r.cfg.PageSize
 	}
-	if m.minListRV != "" {
+	if m.nextList.notOlderThan != "" {
 		// Without NotOlderThan, a paged list would read exactly this version, which may have
 		// expired.
-		opts.ResourceVersion, opts.ResourceVersionMatch = m.minListRV, metav1.ResourceVersionMatchNotOlderThan
+		opts.ResourceVersion, opts.ResourceVersionMatch = m.nextList.notOlderThan, metav1.ResourceVersionMatchNotOlderThan
 	}
 	return opts
 }
@@ -65,7 +65,7 @@ func (r *Reflector) watchOptions(m loopState, resourceVersion string) metav1.Lis
 }
 
 func (r *Reflector) watchListOptions(m loopState) metav1.ListOptions {
-	opts := r.watchOptions(m, m.minListRV)
+	opts := r.watchOptions(m, m.nextList.notOlderThan)
 	sendInitialEvents := true
 	opts.SendInitialEvents = &sendInitialEvents
 	opts.ResourceVersionMatch = metav1.ResourceVersionMatchNotOlderThan

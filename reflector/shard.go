@@ -21,7 +21,8 @@ func (r *Reflector) checkShardSupport(ctx context.Context, m loopState) requestR
 	opts := r.selectorOptions(m)
 	opts.ShardSelector, opts.Limit = r.cfg.ShardSelector, 1
 	sharded, err := r.listHasShardInfo(ctx, m, opts)
-	result := r.withRequestError(ctx, requestResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}, "check shard selector support for", err)
+	result := requestResult{useShardSelector: sharded || r.cfg.ShardFiltered && err == nil}
+	result = r.classifyRequestError(ctx, result, "check shard selector support for", err)
 	if result.reason == endComplete || result.reason == endRejected {
 		r.reportShardSupport(ctx, sharded)
 	}

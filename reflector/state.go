@@ -65,61 +65,58 @@ const (
 	CauseRejected RelistCause = "rejected"
 )
 
-// loopState is the state that Run's loop carries from one request to the next. It is passed by
-// value. Methods such as afterList and afterWatch compute the next loopState, without I/O or a
-// clock.
-type loopState struct {
-	state State
-	// resumeState is the state to enter after BackingOff or Suspended.
-	resumeState State
+// The four types below are the parts of loopState that deal with failures and with differences between servers.
 
-	// rv is the resourceVersion that the sink is up to date with. It is empty before the first
-	// list.
-	rv string
-	// minListRV is the oldest resourceVersion that the next list may return. If it is empty, the
-	// list is a consistent read of the latest state.
-	minListRV string
-	// disablePaging makes the next list a single request, because a paged list was too slow.
-	disablePaging bool
-	relistCause   RelistCause
+// backoffState determines the delay after a failure, and what follows it.
+type backoffState struct {
+	// failures counts consecutive failed requests. Each doubles the delay.
+	failures int
+	// retryAfter is the least delay that the server asked for.
+	retryAfter time.Duration
+	// failedIn is the state in which the last request failed.
+	failedIn State
+	// resumeIn is the state to enter after BackingOff or Suspended.
+	resumeIn State
+	// inOutage means that the server was unavailable and sent no Retry-After.
+	inOutage bool
+	// interruptedAt is when Config.Pulse last ended a backoff early.
+	interruptedAt time.Time
+}
 
-	// pagedListOnly disables streaming lists permanently, and pagedListUntil disables them temporarily.
-	pagedListOnly  bool
+// serverSupport records which optional features of the API server the reflector uses.
+type serverSupport struct {
+	// pagedListOnly disables streaming lists permanently.
+	pagedListOnly bool
+	// pagedListUntil disables streaming lists temporarily, because one has failed.
 	pagedListUntil time.Time
-	// needsShardSupportCheck is true until the reflector has tested whether the server supports
-	// Config.ShardSelector. useShardSelector is the result of that test.
-	needsShardSupportCheck, useShardSelector bool
+	// needsShardSupportCheck is true until the reflector has tested whether the server supports Config.ShardSelector.
+	needsShardSupportCheck bool
+	// useShardSelector is the result of that test.
+	useShardSelector bool
 	// acceptHeadersLeft is the number of Accept headers left to try after a 406.
 	acceptHeadersLeft int
+}
+
+// watchHealth detects a dead connection, and watches that start but make no progress.
+type watchHealth struct {
 	// connMayBeDead is true if the last request timed out.
 	connMayBeDead bool
-	sawBookmark   bool
+	// sawBookmark means that the server sends bookmarks, so a silent watch is a fault.
+	sawBookmark bool
 	// silenceIsNormal is Config.BookmarksOptional, until a watch delivers a periodic bookmark.
 	silenceIsNormal bool
-	// needsRelist means that an event or list item was skipped and cannot be refetched by key.
-	// relistsForSkippedObjects counts the consecutive relists for that reason.
-	needsRelist              bool
-	relistsForSkippedObjects int
-	// noHealthyWatchSinceList is true from the end of a list until a watch has been healthy.
-	noHealthyWatchSinceList bool
+	// failedWatches counts the watches that started and then failed.
+	failedWatches int
+	// silentWatches counts the watches that started and then delivered nothing.
+	silentWatches int
+}
 
-	// consecutiveFailures counts failed requests, and determines the backoff.
-	consecutiveFailures int
-	// failedWatches counts the watches that started and then failed. silentWatches counts those
-	// that started and then delivered nothing.
-	failedWatches, silentWatches int
-	retryAfter                   time.Duration
-	// inOutage means that the server was unavailable and sent no Retry-After.
-	// lastBackoffInterruptedAt is when Config.Pulse last ended a backoff early.
-	inOutage                 bool
-	lastBackoffInterruptedAt time.Time
-	// err is the current error, if any, and failedInState is the state in which it occurred.
-	err           error
-	failedInState State
-
-	// stream is the still open response of a completed streaming list. The following watch reads
-	// from it and closes it.
-	stream *responseStream
+// skippedObjects tracks the events and list items that were skipped and cannot be refetched by key.
+type skippedObjects struct {
+	// needsRelist means that there is such an object.
+	needsRelist bool
+	// relists counts the consecutive relists for that reason.
+	relists int
 }
 
 // requestResult describes how a list or watch request ended. A backoff also returns one.

@@ -23,46 +23,34 @@ const (
 // resourceVersion 0 would be cheaper, but a lagging API server could return data older than what
 // this controller acted on before a restart.
 func newLoopState(c Config) loopState {
-	m := loopState{relistCause: CauseStart, pagedListOnly: c.PagedListOnly, silenceIsNormal: c.BookmarksOptional,
-		needsShardSupportCheck: c.ShardSelector != "", acceptHeadersLeft: len(c.acceptHeaders()) - 1}
+	m := loopState{
+		nextList: listRequest{cause: CauseStart},
+		health:   watchHealth{silenceIsNormal: c.BookmarksOptional},
+		server: serverSupport{
+			pagedListOnly:          c.PagedListOnly,
+			needsShardSupportCheck: c.ShardSelector != "",
+			acceptHeadersLeft:      len(c.acceptHeaders()) - 1,
+		},
+	}
 	return m.withState(m.nextListState(time.Time{}))
 }
 
-// nextListState returns the state in which the next list starts.
-func (m loopState) nextListState(now time.Time) State {
-	switch {
-	case m.needsShardSupportCheck:
-		return Probing
-	case m.pagedListOnly, now.Before(m.pagedListUntil):
-		return Listing
-	}
-	return WatchListing
+// withConnectionHealth records whether the last request timed out. A backoff sends no request, so it changes nothing.
+func (m loopState) withConnectionHealth(result requestResult) loopState {
+	backingOff := m.state == BackingOff || m.state == Suspended
+	m.health.connMayBeDead = result.reason == endIdleTimeout || m.health.connMayBeDead && backingOff
+	return m
 }
 
-// nextState is the state machine's transition function. It returns the state that follows result.
-func (m loopState) nextState(result requestResult) loopState {
-	backingOff := m.state == BackingOff || m.state == Suspended
-	m.connMayBeDead = result.reason == endIdleTimeout || m.connMayBeDead && backingOff
-	if result.reason == endNotAcceptable {
-		if m.acceptHeadersLeft > 0 && !result.gotHTTPSuccess { // The server responded 406, so retry with the next Accept header.
-			m.acceptHeadersLeft--
-			m.err = result.err
-			return m.withState(m.state)
-		}
-		result.reason = endRejected
+// afterNotAcceptable handles a 406. It repeats the request with the next Accept header. If none is left, the request counts as rejected.
+func (m loopState) afterNotAcceptable(result requestResult) loopState {
+	if m.server.acceptHeadersLeft > 0 && !result.gotHTTPSuccess {
+		m.server.acceptHeadersLeft--
+		m.err = result.err
+		return m
 	}
-	switch m.state {
-	case Probing:
-		return m.afterShardSupportCheck(result)
-	case WatchListing:
-		return m.afterWatchList(result).withListProgress(result)
-	case Listing:
-		return m.afterList(result).withListProgress(result)
-	case Watching:
-		return m.afterWatch(result)
-	default: // BackingOff, Suspended
-		return m.afterBackoff(result)
-	}
+	result.reason = endRejected
+	return m.nextState(result)
 }
 
 // afterShardSupportCheck records whether the server supports Config.ShardSelector. If the server
@@ -71,7 +59,7 @@ func (m loopState) afterShardSupportCheck(result requestResult) loopState {
 	if result.reason != endComplete && result.reason != endRejected {
 		return m.afterFailedList(result)
 	}
-	m.needsShardSupportCheck, m.useShardSelector = false, result.useShardSelector
+	m.server.needsShardSupportCheck, m.server.useShardSelector = false, result.useShardSelector
 	return m.withState(m.nextListState(result.endedAt))
 }
 
@@ -80,13 +68,13 @@ func (m loopState) afterList(result requestResult) loopState {
 	case result.reason == endComplete && result.rv == "":
 		// No watch can start, so poll. The backoff sets the interval.
 		m = m.afterListCommit(result).withState(Listing)
-		m.relistCause, result.err = CauseRejected, errNotWatchable
-		return m.backOff(Listing, result)
+		m.nextList.cause, result.err = CauseRejected, errNotWatchable
+		return m.backOffThen(Listing, result)
 	case result.reason == endComplete:
 		return m.afterListCommit(result)
-	case result.reason == endExpired && result.pagesRead > 0 && !m.disablePaging:
+	case result.reason == endExpired && result.pagesRead > 0 && !m.nextList.disablePaging:
 		// The continue token expired, so list again without paging.
-		m.disablePaging = true
+		m.nextList.disablePaging = true
 		return m.withState(Listing)
 	}
 	return m.afterFailedList(result)
@@ -101,7 +89,7 @@ func (m loopState) afterWatchList(result requestResult) loopState {
 	case endClosed, endIdleTimeout, endMalformed:
 		// The bookmark that ends the streaming list did not arrive, so use a paged list at once.
 		// Count a failure, so that the reflector backs off if the next watch also closes early.
-		m.consecutiveFailures++
+		m.backoff.failures++
 		m.err = result.err
 		return m.fallBackToPaging(result.endedAt).withState(Listing)
 	case endUnreachable, endUnavailable:
@@ -122,20 +110,20 @@ func (m loopState) afterFailedList(result requestResult) loopState {
 		return m
 	case result.reason == endNotFound:
 		return m.suspend(result)
-	case m.minListRV != "" && (result.reason == endExpired || result.reason == endVersionTooLarge):
-		// The server cannot serve minListRV, so request its latest state.
-		m.minListRV = ""
+	case m.nextList.notOlderThan != "" && (result.reason == endExpired || result.reason == endVersionTooLarge):
+		// The server cannot serve that resourceVersion, so request its latest state.
+		m.nextList.notOlderThan = ""
 		return m.withState(listState)
 	default:
-		return m.backOff(listState, result)
+		return m.backOffThen(listState, result)
 	}
 }
 
 // withListProgress makes the next list a consistent read if a failed list left objects in the sink.
-// They may be newer than minListRV, so a lagging server could replace them with older versions.
+// They may be newer than nextList.notOlderThan, so a lagging server could replace them with older versions.
 func (m loopState) withListProgress(result requestResult) loopState {
 	if result.deliveredItem {
-		m.minListRV = ""
+		m.nextList.notOlderThan = ""
 	}
 	return m
 }
@@ -144,18 +132,18 @@ func (m loopState) withListProgress(result requestResult) loopState {
 // delivered a change resets the backoff.
 func (m loopState) withWatchProgress(result requestResult) loopState {
 	m.rv = result.rv
-	m.needsRelist = m.needsRelist || result.needsRelist
-	if !m.needsRelist {
-		m.relistsForSkippedObjects = 0
+	m.skipped.needsRelist = m.skipped.needsRelist || result.needsRelist
+	if !m.skipped.needsRelist {
+		m.skipped.relists = 0
 	}
-	m.sawBookmark = m.sawBookmark || result.sawBookmark
-	m.silenceIsNormal = m.silenceIsNormal && !result.sawBookmark
-	m.noHealthyWatchSinceList = m.noHealthyWatchSinceList && !result.watchWasHealthy
+	m.health.sawBookmark = m.health.sawBookmark || result.sawBookmark
+	m.health.silenceIsNormal = m.health.silenceIsNormal && !result.sawBookmark
+	m.justListed = m.justListed && !result.watchWasHealthy
 	if result.sawEvent {
-		m.silentWatches = 0
+		m.health.silentWatches = 0
 	}
 	if result.watchWasHealthy || result.versionAdvanced {
-		m.consecutiveFailures, m.failedWatches = 0, 0
+		m.backoff.failures, m.health.failedWatches = 0, 0
 	}
 	return m
 }
@@ -164,24 +152,24 @@ func (m loopState) withWatchProgress(result requestResult) loopState {
 // the backoff, so that the server's routine timeout every few minutes delays no events.
 func (m loopState) afterDisconnect(result requestResult) loopState {
 	switch {
-	case m.needsRelist && result.gotHTTPSuccess:
-		m.relistsForSkippedObjects++
+	case m.skipped.needsRelist && result.gotHTTPSuccess:
+		m.skipped.relists++
 		return m.relist(CauseGap, m.rv, result)
 	case result.watchWasHealthy:
 		m.err = nil
 		return m.withState(Watching)
 	}
-	return m.backOff(Watching, result)
+	return m.backOffThen(Watching, result)
 }
 
 // afterSilence handles a watch that hit the idle timeout. It normally reconnects. If the server
 // accepted the watch but sent nothing at all, it may relist instead (see maxSilentWatches).
 func (m loopState) afterSilence(result requestResult) loopState {
-	if !result.gotHTTPSuccess || result.sawEvent || m.silenceIsNormal {
+	if !result.gotHTTPSuccess || result.sawEvent || m.health.silenceIsNormal {
 		return m.afterDisconnect(result)
 	}
-	m.silentWatches++
-	if m.sawBookmark || m.silentWatches >= maxSilentWatches {
+	m.health.silentWatches++
+	if m.health.sawBookmark || m.health.silentWatches >= maxSilentWatches {
 		return m.relist(CauseSilent, m.rv, result)
 	}
 	return m.afterDisconnect(result)
@@ -190,12 +178,12 @@ func (m loopState) afterSilence(result requestResult) loopState {
 // afterWatchError retries the watch, and relists after maxFailedWatches attempts.
 func (m loopState) afterWatchError(result requestResult) loopState {
 	if result.gotHTTPSuccess {
-		m.failedWatches++
+		m.health.failedWatches++
 	}
-	if m.failedWatches >= maxFailedWatches {
+	if m.health.failedWatches >= maxFailedWatches {
 		return m.relist(CauseStuck, m.rv, result)
 	}
-	return m.backOff(Watching, result)
+	return m.backOffThen(Watching, result)
 }
 
 func (m loopState) afterBackoff(result requestResult) loopState {
@@ -203,22 +191,13 @@ func (m loopState) afterBackoff(result requestResult) loopState {
 		return m
 	}
 	if !result.backoffInterruptedAt.IsZero() {
-		m.lastBackoffInterruptedAt = result.backoffInterruptedAt
+		m.backoff.interruptedAt = result.backoffInterruptedAt
 	}
-	return m.withState(m.resumeState)
+	return m.withState(m.backoff.resumeIn)
 }
 
-// afterListCommit starts watching from the list's resourceVersion. It does not reset the backoff.
-// Otherwise a server whose lists succeed but whose watches fail would cause a hot loop.
-func (m loopState) afterListCommit(result requestResult) loopState {
-	m.rv, m.minListRV, m.disablePaging, m.relistCause = result.rv, "", false, ""
-	m.needsRelist, m.noHealthyWatchSinceList, m.failedWatches, m.err = result.needsRelist, true, 0, nil
-	m.sawBookmark = m.sawBookmark || result.sawBookmark
-	m.stream = result.stream
-	return m.withState(Watching)
-}
-
-func (m loopState) backOff(resume State, result requestResult) loopState {
+// backOffThen schedules a backoff, after which the loop continues in the state resume.
+func (m loopState) backOffThen(resume State, result requestResult) loopState {
 	return m.enterBackoff(BackingOff, resume, result)
 }
 
@@ -227,15 +206,15 @@ func (m loopState) suspend(result requestResult) loopState {
 }
 
 func (m loopState) enterBackoff(state, resume State, result requestResult) loopState {
-	m.consecutiveFailures++
-	m.failedInState = m.state
-	m.resumeState, m.retryAfter, m.err = resume, result.retryAfter, result.err
-	m.inOutage = (result.reason == endUnreachable || result.reason == endUnavailable) && result.retryAfter == 0
+	m.backoff.failures++
+	m.backoff.failedIn = m.state
+	m.backoff.resumeIn, m.backoff.retryAfter, m.err = resume, result.retryAfter, result.err
+	m.backoff.inOutage = (result.reason == endUnreachable || result.reason == endUnavailable) && result.retryAfter == 0
 	return m.withState(state)
 }
 
 func (m loopState) fallBackToPaging(now time.Time) loopState {
-	m.pagedListUntil = now.Add(watchListRetryInterval)
+	m.server.pagedListUntil = now.Add(watchListRetryInterval)
 	return m
 }
 

@@ -144,7 +144,8 @@ func TestNoSequenceOfRequestResultsMakesReflectorHotLoop(t *testing.T) {
 }
 
 func arrange(in State, end endReason, how string, now time.Time) (loopState, requestResult) {
-	p, o := loopState{state: in, rv: "10", needsShardSupportCheck: in == Probing}, requestResult{reason: end, rv: "10", endedAt: now}
+	p := loopState{state: in, rv: "10", server: serverSupport{needsShardSupportCheck: in == Probing}}
+	o := requestResult{reason: end, rv: "10", endedAt: now}
 	for word := range strings.FieldsSeq(how) {
 		switch word {
 		case "opened":
@@ -158,23 +159,23 @@ func arrange(in State, end endReason, how string, now time.Time) (loopState, req
 		case "second":
 			o.pagesRead = 1
 		case "floor":
-			p.minListRV = "9"
+			p.nextList.notOlderThan = "9"
 		case "whole":
-			p.disablePaging = true
+			p.nextList.disablePaging = true
 		case "pages":
-			p.pagedListUntil = now.Add(time.Minute)
+			p.server.pagedListUntil = now.Add(time.Minute)
 		case "fresh":
-			p.noHealthyWatchSinceList = true
+			p.justListed = true
 		case "formats":
-			p.acceptHeadersLeft = 2
+			p.server.acceptHeadersLeft = 2
 		case "failures":
-			p.consecutiveFailures = 1
+			p.backoff.failures = 1
 		case "mute":
-			p.silentWatches = maxSilentWatches - 1
+			p.health.silentWatches = maxSilentWatches - 1
 		case "bookmarked":
-			p.sawBookmark = true
+			p.health.sawBookmark = true
 		case "stuck":
-			p.failedWatches = maxFailedWatches - 1
+			p.health.failedWatches = maxFailedWatches - 1
 		default:
 			panic(word)
 		}
@@ -185,13 +186,13 @@ func arrange(in State, end endReason, how string, now time.Time) (loopState, req
 func describePosition(p loopState) string {
 	text := p.state.String()
 	if p.state == BackingOff || p.state == Suspended {
-		text += ", then " + p.resumeState.String()
+		text += ", then " + p.backoff.resumeIn.String()
 	}
-	if p.disablePaging {
+	if p.nextList.disablePaging {
 		text += " whole"
 	}
-	if p.relistCause != "" {
-		text += ": " + string(p.relistCause)
+	if p.nextList.cause != "" {
+		text += ": " + string(p.nextList.cause)
 	}
 	return text
 }
@@ -202,8 +203,8 @@ func describePosition(p loopState) string {
 func TestRelistUsesLastSeenResourceVersionAsTheMinimum(t *testing.T) {
 	for end, want := range map[endReason]string{endExpired: "10", endRewound: "", endVersionTooLarge: "", endRejected: "10", endNotFound: ""} {
 		p, o := arrange(Watching, end, "opened healthy", time.Unix(0, 0))
-		if got := p.nextState(o).minListRV; got != want {
-			t.Errorf("after end reason %d, minListRV = %q, want %q", end, got, want)
+		if got := p.nextState(o).nextList.notOlderThan; got != want {
+			t.Errorf("after end reason %d, notOlderThan = %q, want %q", end, got, want)
 		}
 	}
 }
@@ -220,7 +221,7 @@ func TestConsecutiveSilentWatchesCauseRelist(t *testing.T) {
 			t.Fatalf("after watch %d the state is %v", i, p.state)
 		}
 	}
-	if p = p.afterWatch(mute); p.state != WatchListing || p.relistCause != CauseSilent {
+	if p = p.afterWatch(mute); p.state != WatchListing || p.nextList.cause != CauseSilent {
 		t.Errorf("after three mute watches: %s", describePosition(p))
 	}
 }
@@ -235,18 +236,25 @@ func TestOptionalBookmarksCauseARelistOnlyOnceTheyHaveStopped(t *testing.T) {
 			t.Fatalf("after watch %d the state is %v", i, p.state)
 		}
 	}
-	if p = p.afterWatch(mute); p.state != WatchListing || p.relistCause != CauseSilent {
+	if p = p.afterWatch(mute); p.state != WatchListing || p.nextList.cause != CauseSilent {
 		t.Errorf("after the bookmarks have stopped: %s", describePosition(p))
 	}
 }
 
 // If a successful list reset the backoff, a server whose watches always fail would cause a relist loop.
 func TestSuccessfulListDoesNotResetBackoff(t *testing.T) {
-	p := loopState{state: Listing, consecutiveFailures: 3, failedWatches: 2,
-		disablePaging: true, minListRV: "9", relistCause: CauseGap, needsRelist: true, rv: "9"}
+	p := loopState{
+		state:    Listing,
+		rv:       "9",
+		nextList: listRequest{cause: CauseGap, notOlderThan: "9", disablePaging: true},
+		backoff:  backoffState{failures: 3},
+		health:   watchHealth{failedWatches: 2},
+		skipped:  skippedObjects{needsRelist: true},
+	}
 	got := p.afterList(requestResult{reason: endComplete, rv: "10"})
-	want := loopState{state: Watching, consecutiveFailures: 3, noHealthyWatchSinceList: true, rv: "10"}
-	if diff := cmp.Diff(want, got, cmp.AllowUnexported(loopState{})); diff != "" {
+	want := loopState{state: Watching, backoff: backoffState{failures: 3}, justListed: true, rv: "10"}
+	allFields := cmp.AllowUnexported(loopState{}, listRequest{}, backoffState{}, serverSupport{}, watchHealth{}, skippedObjects{})
+	if diff := cmp.Diff(want, got, allFields); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -254,13 +262,13 @@ func TestSuccessfulListDoesNotResetBackoff(t *testing.T) {
 // After a watch times out, its connection may be dead. The first request after the backoff must send "Connection: close"; later ones must not.
 func TestOnlyFirstRequestAfterIdleTimeoutSetsConnectionClose(t *testing.T) {
 	p := loopState{state: Watching, rv: "10"}.nextState(requestResult{reason: endIdleTimeout, rv: "10", gotHTTPSuccess: true})
-	if p.state != BackingOff || !p.connMayBeDead {
-		t.Fatalf("after the idle timeout: state %v, connMayBeDead %v", p.state, p.connMayBeDead)
+	if p.state != BackingOff || !p.health.connMayBeDead {
+		t.Fatalf("after the idle timeout: state %v, connMayBeDead %v", p.state, p.health.connMayBeDead)
 	}
-	if p = p.nextState(requestResult{reason: endComplete}); p.state != Watching || !p.connMayBeDead {
-		t.Fatalf("after the backoff: state %v, connMayBeDead %v", p.state, p.connMayBeDead)
+	if p = p.nextState(requestResult{reason: endComplete}); p.state != Watching || !p.health.connMayBeDead {
+		t.Fatalf("after the backoff: state %v, connMayBeDead %v", p.state, p.health.connMayBeDead)
 	}
-	if p = p.nextState(requestResult{reason: endClosed, rv: "10", gotHTTPSuccess: true}); p.connMayBeDead {
+	if p = p.nextState(requestResult{reason: endClosed, rv: "10", gotHTTPSuccess: true}); p.health.connMayBeDead {
 		t.Error("connMayBeDead is still set after the next request")
 	}
 }

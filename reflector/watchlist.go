@@ -53,7 +53,7 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 	l := listProgress{reflector: r, startTime: time.Now(), checkPending: m.rv == ""}
 	s, err := r.openStream(ctx, r.newListOrWatchRequest(m), r.watchListOptions(m))
 	if err != nil {
-		return r.withRequestError(ctx, requestResult{}, "watch-list", err)
+		return r.classifyRequestError(ctx, requestResult{}, "watch-list", err)
 	}
 	s.idleTimeout = watchListIdleTimeout
 	l.begin()
@@ -61,10 +61,10 @@ func (r *Reflector) watchList(ctx context.Context, m loopState) requestResult {
 	if err != nil {
 		l.abort()
 		s.close()
-		return r.withStreamError(ctx, s, requestResult{gotHTTPSuccess: true, deliveredItem: l.deliveredItem}, "watch-list", err, errWatchListClosed)
+		return r.classifyStreamError(ctx, s, requestResult{gotHTTPSuccess: true, deliveredItem: l.deliveredItem}, "watch-list", err, errWatchListClosed)
 	}
 	s.idleTimeout = r.cfg.SilenceTimeout
-	l.commit(resourceVersion, List{Cause: m.relistCause, Streamed: true, Pages: 1})
+	l.commit(resourceVersion, List{Cause: m.nextList.cause, Streamed: true, Pages: 1})
 	return requestResult{reason: endComplete, endedAt: time.Now(), rv: resourceVersion, needsRelist: l.needsRelist, sawBookmark: true, stream: s}
 }
 

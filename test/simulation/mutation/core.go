@@ -281,12 +281,12 @@ func Mutations() []Mutation {
 		{
 			Name: "never-relists", Description: "the reflector retries the same watch after 410 Gone", CaughtBy: "I2",
 			Dir: "reflector", Plans: workloadOnly("compaction while cut off"),
-			Old: `	case endExpired:
+			Old: `	case endExpired: // 410 Gone
 		return m.afterExpiry(o)
 `,
-			New: `	case endExpired:
+			New: `	case endExpired: // 410 Gone
 		if mutated("never-relists") {
-			return m.backOff(Watching, o)
+			return m.backOffThen(Watching, o)
 		}
 		return m.afterExpiry(o)
 `,
@@ -297,7 +297,7 @@ func Mutations() []Mutation {
 			Old: `		m = r.runStep(ctx, m)
 `,
 			New: `		m = r.runStep(ctx, m)
-		if mutated("fatal-410") && m.relistCause == CauseExpired {
+		if mutated("fatal-410") && m.nextList.cause == CauseExpired {
 			return m.err
 		}
 `,
