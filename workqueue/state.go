@@ -32,6 +32,7 @@ type schedule struct {
 	flags      scheduleFlags
 }
 
+// scheduleFlags packs four booleans into one field of schedule.
 type scheduleFlags uint8
 
 const (
@@ -41,68 +42,27 @@ const (
 	flagBackoffShortened                           // Release shortened the backoff
 
 	priorityFlags = flagHighPriority | flagLowPriority
+	urgentFlags   = flagUrgent | flagHighPriority
 )
 
 func (s schedule) hasFlag(flag scheduleFlags) bool { return s.flags&flag != 0 }
 
 func (s schedule) isDelayed() bool { return s.state == Waiting || s.state == BackingOff }
 
-// mergeScheduleLocked merges request into the pending schedule of e, and reports whether the state
-// or due time changed. If request replaces a delay, the cause of that delay is dropped.
-func (q *Queue[K]) mergeScheduleLocked(e *keyEntry[K], request schedule, now int64) (rescheduled bool) {
-	if e.schedule.state == Idle { // the usual case: nothing is pending
-		q.rescheduleLocked(e, request, now)
-		return true
-	}
-	next := merge(e.activeReconcile != nil && !e.activeReconcile.keyWasReset, e.schedule, request)
-	rescheduled = next.state != e.schedule.state || next.dueAt != e.schedule.dueAt
-	if e.delayCause != nil {
-		q.recordExpiredDelayLocked(e, now)
-		if rescheduled {
-			q.causePool.releaseList(&e.delayCause)
-		}
-	}
-	if rescheduled || next.flags&priorityFlags != e.schedule.flags&priorityFlags {
-		q.rescheduleLocked(e, next, now)
-	} else {
-		e.schedule = next // The key keeps its position in the queue.
-	}
-	return rescheduled
+func (s schedule) skipsBackoff() bool { return s.hasFlag(flagUrgent) }
+
+func (s schedule) hasSamePriority(other schedule) bool {
+	return s.flags&priorityFlags == other.flags&priorityFlags
 }
 
-// merge combines a key's pending schedule with a newly requested one, following the state table in
-// doc.go. inFlight is true if a worker is reconciling the key, unless Reset was called meanwhile.
-func merge(inFlight bool, current, request schedule) schedule {
-	if current.state == Idle {
-		return request
-	}
-	next := scheduleThatTakesPrecedence(inFlight, current, request)
-	// The key has low priority only if both schedules have it, and high priority if either has it.
-	next.flags &^= flagLowPriority
-	next.flags |= request.flags&current.flags&flagLowPriority | (request.flags|current.flags)&flagHighPriority
-	if next.state == Ready && current.state == Ready {
-		next.dueAt = current.dueAt
-	}
-	return next
-}
-
-func scheduleThatTakesPrecedence(inFlight bool, current, request schedule) schedule {
+// withHigherPriorityOf returns s with the priority of a or of b, whichever is higher.
+func (s schedule) withHigherPriorityOf(a, b schedule) schedule {
+	s.flags &^= priorityFlags
 	switch {
-	case request.hasFlag(flagUrgent):
-		return request
-	case current.hasFlag(flagUrgent):
-		return current
-	case current.state == BackingOff && request.state != BackingOff:
-		return current // An Add or AddAfter does not end a backoff.
-	case request.state == BackingOff && current.state == Ready && !inFlight:
-		return current // The failure is from an earlier reconcile, so it must not delay a key that is already ready.
-	case request.state == BackingOff && current.state != BackingOff:
-		return request // Back off even if an event arrived. Otherwise a failing reconcile's own writes would cause a hot loop.
-	case current.state == Ready:
-		return current
-	case request.state == Ready || request.dueAt < current.dueAt:
-		return request
-	default:
-		return current
+	case a.hasFlag(flagHighPriority) || b.hasFlag(flagHighPriority):
+		s.flags |= flagHighPriority
+	case a.hasFlag(flagLowPriority) && b.hasFlag(flagLowPriority):
+		s.flags |= flagLowPriority
 	}
+	return s
 }
