@@ -17,7 +17,7 @@
 //	                                      │ ns/c Deleted │◀──Known───┘
 //	                                      └──────────────┘  key → UID, resourceVersion
 //
-// Start reading at fifo.go, which adds, merges, pops and relists.
+// Start reading at fifo.go, which adds, pops and relists. merge.go combines the deltas of one key.
 //
 // # Merging
 //

@@ -15,6 +15,14 @@ import (
 	"millrace/wire"
 )
 
+// The FIFO is the queue between the reflector and the cache, so that a slow handler never keeps the reflector from reading its watch.
+// It holds deltas, each of which is one change to one object.
+//
+//   - The reflector calls Add, Update and Delete with watch events. The FIFO transforms the object, and queues a delta.
+//   - The indexer calls Pop, and gets the pending deltas of one key. Those are merged, so a newer update replaces an older one (merge.go).
+//   - The reflector calls Begin, Item and Commit with a list. A list shows only what exists, so Commit
+//     queues a tombstone, which is an inferred deletion, for each known object that the list lacks.
+
 // ErrClosed is returned to the producer after Close, and by Pop once the queue has drained.
 var ErrClosed = errors.New("fifo: queue is closed")
 
@@ -114,8 +122,24 @@ func (f *FIFO) upsert(o *wire.Object, streamRV string) error {
 	return err
 }
 
-// skipIfUnchanged reports whether this version of o is already known. If so, the object is not
-// transformed, copied or queued. Most objects of a relist are skipped this way.
+// transform strips fields from the borrowed object o with Config.Transform, and returns a copy that is
+// safe to keep. Every object passes through here before it is queued.
+func (f *FIFO) transform(o *wire.Object) (*wire.Object, error) {
+	if f.cfg.Transform == nil {
+		return o.Own(), nil
+	}
+	transformed, err := f.callTransform(o) // f.cfg.Transform(o), with a panic turned into an error
+	if err == nil && (transformed == nil || transformed.Key() != o.Key() || stateOf(transformed) != stateOf(o)) {
+		err = errIdentityChanged
+	}
+	if err != nil {
+		return nil, fmt.Errorf("transform %s: %w", o.Key(), err)
+	}
+	return transformed.Own(), nil
+}
+
+// skipIfUnchanged reports whether the queue or the cache already has o with this UID and resourceVersion. If so,
+// the object is not transformed, copied or queued. Most objects of a relist are skipped this way.
 func (f *FIFO) skipIfUnchanged(o *wire.Object, streamRV string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -154,66 +178,6 @@ func (f *FIFO) queueDeletionLocked(key types.NamespacedName, o *wire.Object) {
 	e.Deltas = mergeDelete(e.Deltas, prev, f.newChangeLocked(o))
 }
 
-// mergeUpsert merges a new version of an object into its pending deltas. prev is the object's state
-// after those deltas. A changed UID becomes a Deleted followed by an Added.
-func mergeUpsert(deltas []Delta, prev objectState, change incomingChange) []Delta {
-	d := Delta{Object: change.object, UID: change.object.UID(), Initial: change.fromInitialList, Received: change.receivedAt}
-	if prev.exists && prev.uid != d.UID {
-		deltas, prev = mergeDelete(deltas, prev, incomingChange{receivedAt: change.receivedAt}), objectState{}
-	}
-	if !prev.exists {
-		d.Type = Added
-		return append(deltas, d)
-	}
-	d.Type = Updated
-	return mergeUpdate(deltas, d)
-}
-
-// mergeUpdate appends an Updated delta, or overwrites a trailing Updated or Sync.
-func mergeUpdate(deltas []Delta, d Delta) []Delta {
-	if len(deltas) == 0 {
-		return append(deltas, d)
-	}
-	switch last := &deltas[len(deltas)-1]; last.Type {
-	case Updated:
-		d.Merged, d.Received, d.Initial = last.Merged+1, last.Received, last.Initial && d.Initial
-		*last = d
-		return deltas
-	case Sync:
-		*last = d
-		return deltas
-	default:
-		return append(deltas, d)
-	}
-}
-
-// mergeDelete collapses the pending deltas of an existing object into a single Deleted. If the
-// object was deleted, recreated and deleted again, it keeps the first Deleted, because that delta
-// has the UID in the consumer's cache.
-func mergeDelete(deltas []Delta, prev objectState, change incomingChange) []Delta {
-	d := Delta{Type: Deleted, Object: change.object, UID: prev.uid, Received: change.receivedAt}
-	if change.object == nil || change.object.UID() != prev.uid {
-		d.FinalStateUnknown = true // The deletion of prev.uid was inferred, not observed in a DELETED event.
-		d.Object = newestObject(deltas)
-	}
-	priorDelete, superseded := deltas[:0], deltas
-	if len(deltas) > 0 && deltas[0].Type == Deleted {
-		priorDelete, superseded = deltas[:1], deltas[1:]
-	}
-	for _, r := range superseded {
-		if r.Type != Sync {
-			d.Merged += 1 + r.Merged
-			d.Received = earlierTime(d.Received, r.Received)
-		}
-	}
-	clear(superseded)
-	if len(priorDelete) > 0 {
-		priorDelete[0].Merged += 1 + d.Merged
-		return priorDelete
-	}
-	return append(priorDelete, d)
-}
-
 // Pop blocks until an entry is queued, passes it to process, and returns the result. No lock is
 // held while process runs. The entry is not requeued if process fails or panics. There is only one
 // consumer: a Pop panics if it finds an entry while another Pop is processing.
@@ -227,60 +191,6 @@ func (f *FIFO) Pop(ctx context.Context, process func(Entry) error) error {
 	}
 	defer f.finishEntry(e)
 	return process(e.Entry)
-}
-
-func (f *FIFO) waitForEntry(ctx context.Context) (*queueNode, error) {
-	for {
-		e, err := f.tryDequeue(ctx)
-		if e != nil || err != nil {
-			return e, err
-		}
-		select {
-		case <-f.wakeConsumer:
-		case <-ctx.Done():
-		}
-	}
-}
-
-// tryDequeue removes and returns the oldest entry, or returns nil if the caller must wait.
-func (f *FIFO) tryDequeue(ctx context.Context) (*queueNode, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	switch {
-	case ctx.Err() != nil:
-		return nil, fmt.Errorf("pop: %w", context.Cause(ctx))
-	case f.head != nil && f.inFlightEntry != nil:
-		panic("fifo: Pop was called concurrently; only one consumer is allowed")
-	case f.head != nil:
-		return f.dequeueLocked(), nil
-	case f.closed:
-		return nil, ErrClosed
-	}
-	return nil, nil //nolint:nilnil // The queue is empty, which is not an error.
-}
-
-func (f *FIFO) finishEntry(e *queueNode) {
-	f.clearInFlightEntry(e)
-	if f.cfg.Trace.Done != nil {
-		f.cfg.Trace.Done(e.Entry)
-	}
-}
-
-func (f *FIFO) clearInFlightEntry(e *queueNode) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.inFlightEntry = nil
-	f.signalSyncedLocked(e)
-}
-
-// Close stops accepting changes. Pop drains the queue and then returns ErrClosed. Close is
-// idempotent.
-func (f *FIFO) Close() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.closed = true
-	f.notifyConsumer()
-	signalNonBlocking(f.wakeProducer)
 }
 
 // Begin starts a list. Begin, Item and Commit together correspond to client-go's Replace, but they
@@ -340,4 +250,60 @@ func sortedKeys(keys iter.Seq[types.NamespacedName]) []types.NamespacedName {
 	return slices.SortedFunc(keys, func(a, b types.NamespacedName) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
+}
+
+// The rest of this file makes Pop wait, and shuts the queue down.
+
+func (f *FIFO) waitForEntry(ctx context.Context) (*queueNode, error) {
+	for {
+		e, err := f.tryDequeue(ctx)
+		if e != nil || err != nil {
+			return e, err
+		}
+		select {
+		case <-f.wakeConsumer:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// tryDequeue removes and returns the oldest entry, or returns nil if the caller must wait.
+func (f *FIFO) tryDequeue(ctx context.Context) (*queueNode, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case ctx.Err() != nil:
+		return nil, fmt.Errorf("pop: %w", context.Cause(ctx))
+	case f.head != nil && f.inFlightEntry != nil:
+		panic("fifo: Pop was called concurrently; only one consumer is allowed")
+	case f.head != nil:
+		return f.dequeueLocked(), nil
+	case f.closed:
+		return nil, ErrClosed
+	}
+	return nil, nil //nolint:nilnil // The queue is empty, which is not an error.
+}
+
+func (f *FIFO) finishEntry(e *queueNode) {
+	f.clearInFlightEntry(e)
+	if f.cfg.Trace.Done != nil {
+		f.cfg.Trace.Done(e.Entry)
+	}
+}
+
+func (f *FIFO) clearInFlightEntry(e *queueNode) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.inFlightEntry = nil
+	f.signalSyncedLocked(e)
+}
+
+// Close stops accepting changes. Pop drains the queue and then returns ErrClosed. Close is
+// idempotent.
+func (f *FIFO) Close() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.closed = true
+	f.notifyConsumer()
+	signalNonBlocking(f.wakeProducer)
 }

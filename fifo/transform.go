@@ -9,22 +9,6 @@ import (
 
 var errIdentityChanged = errors.New("the transform changed key, UID or resourceVersion")
 
-// transform applies Config.Transform to the borrowed object o, and returns a copy that is safe to
-// keep.
-func (f *FIFO) transform(o *wire.Object) (*wire.Object, error) {
-	if f.cfg.Transform == nil {
-		return o.Own(), nil
-	}
-	transformed, err := f.callTransform(o)
-	if err == nil && (transformed == nil || transformed.Key() != o.Key() || stateOf(transformed) != stateOf(o)) {
-		err = errIdentityChanged
-	}
-	if err != nil {
-		return nil, fmt.Errorf("transform %s: %w", o.Key(), err)
-	}
-	return transformed.Own(), nil
-}
-
 // callTransform turns a panic in the transform into an error. Otherwise one bad object would crash
 // the process again after every restart.
 func (f *FIFO) callTransform(o *wire.Object) (transformed *wire.Object, err error) {

@@ -1,12 +1,16 @@
 package handler
 
 import (
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/indexer"
 	"millrace/predicate"
 	"millrace/workqueue"
 )
+
+// A handler is the callback for each change to a cache. It must be quick, so it only decides which keys need a reconcile, and
+// adds them to a work queue. Enqueue adds the changed object's own key. EnqueueOwner adds the key of its owner, such as a pod's TaskRun.
 
 // Queue is the part of workqueue.Queue that handlers use.
 type Queue interface {
@@ -31,6 +35,61 @@ func Enqueue(source string, q Queue, urgent ...predicate.Func) func(indexer.Chan
 			q.Reset(c.Key)
 		}
 		e.enqueue(c.Key, "", c)
+	}
+}
+
+// EnqueueOwner returns a handler that enqueues the object's current and previous owners of the
+// given kind, in the object's namespace. A change is urgent if it is a deletion or passes an urgent predicate.
+//
+// An owner reference does not state the owner's scope, so use EnqueueClusterOwner for a
+// cluster-scoped kind. The owner's Indexer logs an error if it is asked for a key of the wrong scope.
+func EnqueueOwner(source string, kind schema.GroupKind, q Queue, urgent ...predicate.Func) func(indexer.Change) {
+	return enqueueOwners(source, kind, q, urgent, keyInSameNamespace)
+}
+
+// enqueueOwners enqueues each owner of the given kind once. It reads metadata.ownerReferences, and does not require controller: true.
+func enqueueOwners(source string, kind schema.GroupKind, q Queue, urgent []predicate.Func,
+	ownerKey func(child types.NamespacedName, name string) types.NamespacedName) func(indexer.Change) {
+	e := changeEnqueuer{source, q, predicate.Or(append(urgent, isDeletion)...)}
+	return func(c indexer.Change) {
+		after, before := ownersOf(c.New), ownersOf(c.Old)
+		for i, o := range after {
+			if hasGroupKind(o, kind) && !containsOwner(after[:i], kind, o.Name) {
+				e.enqueue(ownerKey(c.Key, o.Name), c.Key.Name, c)
+			}
+		}
+		for i, o := range before {
+			if hasGroupKind(o, kind) && !containsOwner(before[:i], kind, o.Name) && !containsOwner(after, kind, o.Name) {
+				e.enqueue(ownerKey(c.Key, o.Name), c.Key.Name, c)
+			}
+		}
+	}
+}
+
+func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {
+	key.Name = name
+	return key
+}
+
+// changeEnqueuer chooses the priority with which a handler enqueues a key.
+type changeEnqueuer struct {
+	sourceResource string
+	queue          Queue
+	isUrgent       predicate.Func
+}
+
+// enqueue adds key to the queue at the priority of change c. changedName is the name of the changed
+// object if it was mapped to key, as a Pod is to its owner, and is otherwise empty.
+func (t changeEnqueuer) enqueue(key types.NamespacedName, changedName string, c indexer.Change) {
+	cause := causeOf(c)
+	cause.Source, cause.Name = t.sourceResource, changedName
+	switch {
+	case c.Initial, c.Resync: // the first list or a resync, so the object may not have changed
+		t.queue.AddLow(key, cause)
+	case t.isUrgent(c):
+		t.queue.AddUrgent(key, cause)
+	default:
+		t.queue.Add(key, cause)
 	}
 }
 
@@ -79,44 +138,4 @@ func isDeleteOrGenerationChange(c indexer.Change) bool {
 	return false
 }
 
-type changeEnqueuer struct {
-	sourceResource string
-	queue          Queue
-	isUrgent       predicate.Func
-}
-
-// enqueue adds key to the queue at the priority of change c. changedName is the name of the changed
-// object if it was mapped to key, as a Pod is to its owner, and is otherwise empty.
-func (t changeEnqueuer) enqueue(key types.NamespacedName, changedName string, c indexer.Change) {
-	cause := causeOf(c)
-	cause.Source, cause.Name = t.sourceResource, changedName
-	switch {
-	case c.Initial, c.Resync:
-		t.queue.AddLow(key, cause)
-	case t.isUrgent(c):
-		t.queue.AddUrgent(key, cause)
-	default:
-		t.queue.Add(key, cause)
-	}
-}
-
-func causeOf(c indexer.Change) workqueue.Cause {
-	cause := workqueue.Cause{Event: eventName(c), Count: 1 + c.Merged, First: c.Received}
-	if c.Old != nil {
-		cause.OldRV = c.Old.ResourceVersion()
-	}
-	if c.New != nil {
-		cause.NewRV = c.New.ResourceVersion()
-	}
-	return cause
-}
-
-func eventName(c indexer.Change) string {
-	switch {
-	case c.Resync:
-		return "resync"
-	case c.Initial && c.Type == indexer.Created:
-		return "initial"
-	}
-	return c.Type.String()
-}
+func isDeletion(c indexer.Change) bool { return c.Type == indexer.Deleted }

@@ -11,44 +11,10 @@ import (
 	"millrace/wire"
 )
 
-// EnqueueOwner returns a handler that enqueues the object's current and previous owners of the
-// given kind, in the object's namespace. A change is urgent if it is a deletion or passes an urgent predicate.
-//
-// An owner reference does not state the owner's scope, so use EnqueueClusterOwner for a
-// cluster-scoped kind. The owner's Indexer logs an error if it is asked for a key of the wrong scope.
-func EnqueueOwner(source string, kind schema.GroupKind, q Queue, urgent ...predicate.Func) func(indexer.Change) {
-	return enqueueOwners(source, kind, q, urgent, keyInSameNamespace)
-}
-
 // EnqueueClusterOwner is like EnqueueOwner for a cluster-scoped kind, such as Node. It enqueues keys
 // without a namespace.
 func EnqueueClusterOwner(source string, kind schema.GroupKind, q Queue, urgent ...predicate.Func) func(indexer.Change) {
 	return enqueueOwners(source, kind, q, urgent, keyWithoutNamespace)
-}
-
-func enqueueOwners(source string, kind schema.GroupKind, q Queue, urgent []predicate.Func,
-	ownerKey func(child types.NamespacedName, name string) types.NamespacedName) func(indexer.Change) {
-	e := changeEnqueuer{source, q, predicate.Or(append(urgent, isDeletion)...)}
-	return func(c indexer.Change) {
-		after, before := ownersOf(c.New), ownersOf(c.Old)
-		for i, o := range after {
-			if hasGroupKind(o, kind) && !containsOwner(after[:i], kind, o.Name) {
-				e.enqueue(ownerKey(c.Key, o.Name), c.Key.Name, c)
-			}
-		}
-		for i, o := range before {
-			if hasGroupKind(o, kind) && !containsOwner(before[:i], kind, o.Name) && !containsOwner(after, kind, o.Name) {
-				e.enqueue(ownerKey(c.Key, o.Name), c.Key.Name, c)
-			}
-		}
-	}
-}
-
-func isDeletion(c indexer.Change) bool { return c.Type == indexer.Deleted }
-
-func keyInSameNamespace(key types.NamespacedName, name string) types.NamespacedName {
-	key.Name = name
-	return key
 }
 
 func keyWithoutNamespace(_ types.NamespacedName, name string) types.NamespacedName {

@@ -14,6 +14,10 @@ import (
 	"millrace/wire"
 )
 
+// The indexer is the cache: a map from a key, namespace/name, to the object. Run takes deltas from the FIFO, applies them to
+// the map, and then calls the handlers with each change. So when a handler enqueues a key, the cache already shows that change.
+// An index maps a computed value, such as a node's name, to the objects that have that value.
+
 // Indexer is the local cache of one resource, with its secondary indexes. Create it with New.
 type Indexer struct {
 	name    string
@@ -91,7 +95,7 @@ func (x *Indexer) Apply(e fifo.Entry) []Change { return x.apply(nil, e) }
 
 // apply is Apply, but appends to changes.
 func (x *Indexer) apply(changes []Change, e fifo.Entry) []Change {
-	current := x.objectForWriter(e.Key)
+	current := x.objectForWriter(e.Key) // the cached version, or nil
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for _, d := range e.Deltas {

@@ -239,10 +239,10 @@ func (g *Gate) recordTimeout(key types.NamespacedName) {
 	}
 }
 
-// waitForOwnWrites waits until the caches reflect the key's own writes, and reports whether they
-// do. After GateTimeout it requeues the key with a backoff to free the worker. On shutdown it does
+// waitForOwnWritesOrRequeue waits until the caches reflect the key's own writes, and reports whether
+// they do. After GateTimeout it requeues the key with a backoff to free the worker. On shutdown it does
 // not requeue, because the next process reconciles every key.
-func (p *Pool) waitForOwnWrites(stopCtx context.Context, log klog.Logger, key types.NamespacedName) bool {
+func (p *Pool) waitForOwnWritesOrRequeue(stopCtx context.Context, log klog.Logger, key types.NamespacedName) bool {
 	ctx, cancel := context.WithTimeout(stopCtx, p.cfg.GateTimeout)
 	defer cancel()
 	start := time.Now()

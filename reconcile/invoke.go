@@ -1,7 +1,6 @@
 package reconcile
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -13,27 +12,13 @@ import (
 // around the reconcile's error.
 var ErrTimeout = errors.New("reconcile timed out")
 
-// invokeReconciler runs the pool's Func with a timeout and converts a panic into a *PanicError.
-func (p *Pool) invokeReconciler(ctx context.Context, key types.NamespacedName) (result Result, err error) {
-	if p.cfg.Timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, p.cfg.Timeout, ErrTimeout)
-		defer cancel()
+// panicked reports the value that a reconcile panicked with, and returns it as an error. Call it while recovering, so that the stack shows the panic.
+func (p *Pool) panicked(key types.NamespacedName, value any) error {
+	err := &PanicError{Value: value, Stack: debug.Stack()}
+	if f := p.cfg.Trace.OnPanic; f != nil {
+		f(key, err)
 	}
-	defer func() {
-		if v := recover(); v != nil {
-			panicErr := &PanicError{Value: v, Stack: debug.Stack()}
-			result, err = Result{}, panicErr
-			if f := p.cfg.Trace.OnPanic; f != nil {
-				f(key, panicErr)
-			}
-		}
-	}()
-	result, err = p.reconcileFunc(ctx, key)
-	if err != nil && ctx.Err() != nil { // Add the reason for the cancellation.
-		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
-	}
-	return result, err
+	return err
 }
 
 // PanicError is the error of a reconcile that panicked. Other keys are not affected.

@@ -12,6 +12,28 @@ import (
 	"millrace/workqueue"
 )
 
+// Workers are goroutines that take keys from a work queue and call a reconcile function. That function does not know which event
+// occurred. It reads the latest cached object, and changes the cluster to match. If it fails, the worker enqueues the key again, with
+// a backoff. Each worker repeats these steps: Get, reconcile, requeue if necessary, Done.
+
+// Func moves one object toward its desired state. It receives a key so that it reads the object's
+// current state. It must be idempotent, because it also runs after failures, restarts and resyncs.
+//
+// ctx is cancelled after the pool's Timeout, with cause ErrTimeout, or when a shutdown exceeds
+// DrainTimeout. Its logger includes the key.
+type Func func(ctx context.Context, key types.NamespacedName) (Result, error)
+
+// Result specifies when to reconcile the key again. It is ignored if the Func returns an error. The
+// zero value waits for the next event.
+type Result struct {
+	// Requeue retries with an exponential backoff from 100ms to 5s.
+	Requeue bool
+	// RequeueAfter reconciles the key again after this duration, unless an event comes first. It
+	// takes precedence over Requeue. A negative value, such as the time until a missed deadline,
+	// acts like Requeue, so the key is retried without a hot loop.
+	RequeueAfter time.Duration
+}
+
 // Pool runs the workers that reconcile the keys of one queue.
 type Pool struct {
 	name            string
@@ -70,7 +92,8 @@ func (p *Pool) runWorker(stopCtx, workCtx context.Context) {
 func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.NamespacedName, causes []workqueue.Cause) {
 	defer p.queue.Done(key)
 	log := klog.FromContext(workCtx).WithValues("key", key)
-	if !p.waitForOwnWrites(stopCtx, log, key) {
+	// Writes reach the cache only through the watch. A reconcile that did not see the key's previous writes could repeat them.
+	if !p.waitForOwnWritesOrRequeue(stopCtx, log, key) {
 		return
 	}
 	if f := p.cfg.Trace.OnStart; f != nil {
@@ -86,13 +109,33 @@ func (p *Pool) processKey(stopCtx, workCtx context.Context, key types.Namespaced
 		Took: time.Since(start), Causes: causes,
 	}
 
-	if !p.cfg.ThrottleHotLoops || !p.throttleHotLoop(log, done, selfTriggered) {
+	throttled := p.cfg.ThrottleHotLoops && p.throttleHotLoop(log, done, selfTriggered) // delays a key that keeps triggering itself
+	if !throttled {
 		p.requeue(done)
 	}
 	p.logResult(log, done)
 	if f := p.cfg.Trace.OnReconcile; f != nil {
 		f(done)
 	}
+}
+
+// invokeReconciler calls the pool's Func with a timeout, and converts a panic into a *PanicError.
+func (p *Pool) invokeReconciler(ctx context.Context, key types.NamespacedName) (result Result, err error) {
+	if p.cfg.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, p.cfg.Timeout, ErrTimeout)
+		defer cancel()
+	}
+	defer func() {
+		if v := recover(); v != nil {
+			result, err = Result{}, p.panicked(key, v)
+		}
+	}()
+	result, err = p.reconcileFunc(ctx, key)
+	if err != nil && ctx.Err() != nil { // Add the reason for the cancellation.
+		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
+	}
+	return result, err
 }
 
 // requeue schedules the key's next reconcile according to the result of the completed one.

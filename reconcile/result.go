@@ -5,29 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"millrace/internal/base/pure"
 	"millrace/workqueue"
 )
-
-// Func moves one object toward its desired state. It receives a key so that it reads the object's
-// current state. It must be idempotent, because it also runs after failures, restarts and resyncs.
-//
-// ctx is cancelled after the pool's Timeout, with cause ErrTimeout, or when a shutdown exceeds
-// DrainTimeout. Its logger includes the key.
-type Func func(ctx context.Context, key types.NamespacedName) (Result, error)
-
-// Result specifies when to reconcile the key again. It is ignored if the Func returns an error. The
-// zero value waits for the next event.
-type Result struct {
-	// Requeue retries with an exponential backoff from 100ms to 5s.
-	Requeue bool
-	// RequeueAfter reconciles the key again after this duration, unless an event comes first. It
-	// takes precedence over Requeue. A negative value, such as the time until a missed deadline,
-	// acts like Requeue, so the key is retried without a hot loop.
-	RequeueAfter time.Duration
-}
 
 // Terminal marks an error that a retry cannot fix, such as an invalid spec. The key is reconciled
 // again only on the next event. Terminal(nil) returns nil.

@@ -7,6 +7,9 @@ import (
 	"millrace/wire"
 )
 
+// A transform strips unused fields from an object to save memory. The FIFO calls it before it queues the object, so the cache, the
+// handlers and the reconcilers never see those fields. Facets, which the reflector has already extracted, remain readable.
+
 // Func converts a received object into the object to cache. It must be idempotent and safe for
 // concurrent use, and must not change the key, UID or resourceVersion. If it returns an error, that
 // version of the object is not cached.
@@ -14,6 +17,15 @@ import (
 // The argument points into the read buffer, so call Own to retain it. A Func may return the
 // argument itself without calling Own.
 type Func func(*wire.Object) (*wire.Object, error)
+
+// Default strips managedFields and kubectl's last-applied-configuration annotation. Both are large,
+// and a controller that writes patches needs neither.
+func Default() Func {
+	return Cut(
+		wire.Path{"metadata", "managedFields"},
+		wire.Path{"metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"},
+	)
+}
 
 // Cut returns a Func that strips the fields at paths without decoding.
 func Cut(paths ...wire.Path) Func {
@@ -31,15 +43,6 @@ func Chain(funcs ...Func) Func {
 		}
 		return o, nil
 	}
-}
-
-// Default strips managedFields and kubectl's last-applied-configuration annotation. Both are large,
-// and a controller that writes patches needs neither.
-func Default() Func {
-	return Cut(
-		wire.Path{"metadata", "managedFields"},
-		wire.Path{"metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"},
-	)
 }
 
 // Typed returns a Func that decodes the object, calls change and encodes the result. Prefer Cut:
