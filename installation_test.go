@@ -163,7 +163,7 @@ type interceptor func(request *http.Request, next http.RoundTripper) (*http.Resp
 func (i *installation) newReplica(t *testing.T, name string) *replica {
 	t.Helper()
 	r := &replica{
-		t: t, name: name, wiring: wiring, link: i.server.Connect(name), exited: make(chan struct{}),
+		t: t, name: name, wiring: start, link: i.server.Connect(name), exited: make(chan struct{}),
 		ops: newPipeListener(), hooks: newPipeListener(), debug: newPipeListener(),
 	}
 	r.transport = &http.Transport{DialContext: r.link.Dial}

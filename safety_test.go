@@ -1,7 +1,7 @@
 package main
 
 // Each safety mechanism has its own tests in its package. The tests in this file check that the
-// controller uses it: each fails if one hook is removed from main.go or from the manager.
+// controller uses it: each fails if one hook is removed from the wiring in this directory or from the manager.
 
 import (
 	"context"
@@ -31,7 +31,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/yaml"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/indexer"
@@ -250,7 +249,7 @@ func TestFailedInformerStopsTheReplica(t *testing.T) {
 		t.Run(flag, func(t *testing.T) {
 			setup := func(i *installation) {
 				i.flags = []string{flag, "--leader-elect=true"}
-				i.wiring.Start = func(ctx context.Context, group *errgroup.Group, scope *manager.Scope) func(context.Context) error {
+				i.wiring = func(ctx context.Context, group *errgroup.Group, scope *manager.Scope) func(context.Context) error {
 					group.Go(func() error {
 						time.Sleep(10 * time.Second)
 						return errors.New("an informer failed")
@@ -550,12 +549,10 @@ func TestEveryPortDisconnectsAClientThatSendsNothing(t *testing.T) {
 func TestWebhookPrivateKeyIsNotCached(t *testing.T) {
 	var secrets *manager.Informer
 	setup := func(i *installation) {
-		i.wiring.NewInformer = func(client rest.Interface, resource string, cfg manager.InformerConfig) *manager.Informer {
-			informer := newInformer(client, resource, cfg)
-			if resource == "secrets" {
+		i.host.OwnInformer = func(informer *manager.Informer) {
+			if informer.Name() == "secrets" {
 				secrets = informer
 			}
-			return informer
 		}
 	}
 	installWith(t, apiserver.Config{}, setup, func(i *installation) {

@@ -95,7 +95,7 @@ func runController(ctx context.Context, on simulation.Machine, collector http.Ro
 		Handling:  on.Handling,
 		Collector: collector,
 		Registry:  on.Registry,
-	}, wiring)
+	}, start)
 }
 
 // unreachable is the controller's transport to the workspace registry, which only the simulated pods can reach.

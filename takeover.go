@@ -32,9 +32,15 @@ func (a *app) ownSelector(selector string) string {
 	}
 }
 
-// addAdoptionWorkers sets up the controller that takes over runs from Tekton. It does nothing in config.ModeFull.
+// attachConflictWarnings warns when Tekton writes to a run that --managed-by assigns to Millrace.
+func (a *app) attachConflictWarnings() {
+	a.pipelineRuns.AddLeaderHandler(a.conflicts.Handler(crds.KindPipelineRun))
+	a.taskRuns.AddLeaderHandler(a.conflicts.Handler(crds.KindTaskRun))
+}
+
+// addTakeoverWorkers sets up the controller that takes over runs from Tekton. It does nothing in config.ModeFull.
 // That controller watches Tekton's runs, Deployments and StatefulSets, but caches little more than their names.
-func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
+func (a *app) addTakeoverWorkers() {
 	if a.Config.Mode == config.ModeFull {
 		return
 	}
@@ -42,7 +48,7 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "adoption", Trace: trace})
 	watch(queue)
 
-	managedBy, replicas := adopt.ManagedByFacet(), adopt.ReplicaFacets()
+	succeeded, managedBy, replicas := a.succeededFacet, adopt.ManagedByFacet(), adopt.ReplicaFacets()
 	unlabelled := func(resource, kind string) *manager.Informer {
 		return a.watchFacets(a.API.Tekton, resource, reflector.Config{Kind: kind, LabelSelector: adopt.Unlabelled, Facets: []wire.Facet{succeeded, managedBy}})
 	}
@@ -71,12 +77,12 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 		}
 		return c.WillAdopt(namespace, concurrency.Label, label)
 	}
-	taskRuns.LeaderHandlers = []func(indexer.Change){c.Handler(c.TaskRuns)}
-	pipelineRuns.LeaderHandlers = []func(indexer.Change){c.Handler(c.PipelineRuns)}
+	taskRuns.LeaderHandlers = handlers{c.Handler(c.TaskRuns)}
+	pipelineRuns.LeaderHandlers = handlers{c.Handler(c.PipelineRuns)}
 	enqueueAll := func(change indexer.Change) {
 		c.EnqueueAll(workqueue.Cause{Source: "tekton", Event: change.Type.String()})
 	}
-	deployments.LeaderHandlers = []func(indexer.Change){enqueueAll}
+	deployments.LeaderHandlers = handlers{enqueueAll}
 	statefulSets.LeaderHandlers = deployments.LeaderHandlers
 
 	a.AddPool(queue, c.Reconcile, reconcile.PoolConfig{
@@ -89,8 +95,10 @@ func (a *app) addAdoptionWorkers(succeeded wire.Facet) {
 
 // watchFacets adds an informer for Tekton's objects. It caches only their metadata and the few fields ("facets") listed in source.Facets.
 func (a *app) watchFacets(client rest.Interface, resource string, source reflector.Config) *manager.Informer {
-	cfg := a.InformerConfig("tekton/"+resource, source)
-	cfg.Reflector.Namespace, cfg.Reflector.Format = source.Namespace, wire.JSON
-	cfg.FIFO.Transform = transform.Cut(wire.Path{"spec"}, wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"})
-	return newInformer(client, resource, cfg)
+	source.Format = wire.JSON
+	return a.newInformer(client, resource, stages{
+		Reflector: source,
+		Transform: transform.Cut(wire.Path{"spec"}, wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"}),
+		Indexer:   indexer.New("tekton/" + resource),
+	})
 }

@@ -34,9 +34,9 @@ func (a *app) isExternalResolver(name string) bool {
 	return resolution.IsCustom(name) || a.Config.MayResolve(name)
 }
 
-// addTaskRunWorkers connects the TaskRun reconciler. It reads from the caches, which
+// buildTaskRunReconciler creates the TaskRun reconciler. It reads from the caches, which
 // decode on read, and writes to the API server.
-func (a *app) addTaskRunWorkers() {
+func (a *app) buildTaskRunReconciler() {
 	c := a.taskRunController
 	cfg := taskrun.Config{
 		EntrypointImage: a.API.EntrypointImage,
@@ -77,13 +77,11 @@ func (a *app) addTaskRunWorkers() {
 		SidecarPolicyInstalled: a.SidecarPolicyInstalled,
 	}, features.ForTaskRuns(features.Parts{Groups: &a.concurrencyGroups, CountCaches: a.Metrics.BuildCaches()}))
 	a.OnStepDown(a.taskRunReconciler.StepDown)
-	a.addWorkers(c, a.taskRunReconciler.Reconcile, a.activeTaskRuns,
-		a.taskRuns, a.pods, a.tasks, a.stepActions, a.serviceAccounts, a.limitRanges)
 }
 
-// addPipelineRunWorkers connects the PipelineRun reconciler. It reads each child's state from
+// buildPipelineRunReconciler creates the PipelineRun reconciler. It reads each child's state from
 // fields extracted on arrival (facets), and decodes a child only for its results.
-func (a *app) addPipelineRunWorkers() {
+func (a *app) buildPipelineRunReconciler() {
 	c := a.pipelineRunController
 	cfg := pipelinerun.Config{ManagedBy: a.Config.ManagedBy, Resolver: a.isExternalResolver, Namespace: a.Config.WatchNamespace}
 	cfg.Release = config.Commit(a.Config.Version)
@@ -120,7 +118,4 @@ func (a *app) addPipelineRunWorkers() {
 	}, features.ForPipelineRuns(features.Parts{Groups: &a.concurrencyGroups, Prestart: a.waitingPods, RegistryLacks: a.RegistryLacks}))
 	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)
 	a.OnStepDown(a.pipelineRunReconciler.StepDown)
-	a.addWorkers(c, a.waitingPods.Wrap(a.pipelineRunReconciler.Reconcile), a.activePipelineRuns,
-		a.pipelineRuns, a.taskRuns, a.customRuns, a.pipelines, a.tasks,
-		a.pods, a.stepActions, a.serviceAccounts, a.limitRanges) // these four are for waiting pods
 }

@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/fifo"
@@ -50,30 +49,23 @@ func startBlockingCluster(t *testing.T) (kubeconfig string, reached, unblock cha
 	return kubeconfig, reached, unblock
 }
 
-func newInformer(client rest.Interface, resource string, cfg manager.InformerConfig) *manager.Informer {
-	store := indexer.New(cfg.Name)
-	deltas := fifo.New(store, cfg.FIFO)
-	return cfg.Register(reflector.New(client, resource, deltas, cfg.Reflector), deltas, store)
-}
-
-func startInformer(ctx context.Context, group *errgroup.Group, c *manager.Informer) {
-	group.Go(func() error { return c.Reflector.Run(ctx) })
-	group.Go(func() error { return c.Run(ctx, c.FIFO, c.AllHandlers()...) })
-}
-
 // createPods starts a controller that creates a pod for each TaskRun.
 func createPods(ctx context.Context, group *errgroup.Group, s *manager.Scope) func(context.Context) error {
 	controller := s.ControllerHooks("taskrun", crds.ResourceTaskRuns)
-	queue := workqueue.New(controller.Queue(workqueue.Config[types.NamespacedName]{}))
-	informer := newInformer(s.API.Tekton, crds.ResourceTaskRuns, s.InformerConfig(crds.ResourceTaskRuns, reflector.Config{}))
+	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Trace: controller.QueueTrace()})
+	informer := &manager.Informer{Indexer: indexer.New(crds.ResourceTaskRuns)}
+	informer.FIFO = fifo.New(informer.Indexer, fifo.Config{})
+	informer.Reflector = reflector.New(s.API.Tekton, crds.ResourceTaskRuns, informer.FIFO, reflector.Config{})
+	s.AddInformer(informer, s.InformerHooks(crds.ResourceTaskRuns))
 	informer.Handlers = append(informer.Handlers, handler.Enqueue(crds.ResourceTaskRuns, queue))
 	create := func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
 		_, err := s.API.CoreV1.Pods(key.Namespace).Create(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: key.Name}}, metav1.CreateOptions{})
 		return reconcile.Result{}, err
 	}
-	pool := reconcile.NewPool("taskrun", queue, controller.Func(create), reconcile.PoolConfig{DrainTimeout: s.Config.Drain})
-	controller.Register(queue, pool, runs.NewActive(informer.Indexer, wire.NewFacet("status.conditions[type=Succeeded].status")))
-	startInformer(ctx, group, informer)
+	pool := reconcile.NewPool("taskrun", queue, s.OnlyWhileLeading(create), reconcile.PoolConfig{DrainTimeout: s.Config.Drain})
+	s.AddRunPool(pool, queue, runs.NewActive(informer.Indexer, wire.NewFacet("status.conditions[type=Succeeded].status")), controller)
+	group.Go(func() error { return informer.Reflector.Run(ctx) })
+	group.Go(func() error { return informer.Run(ctx, informer.FIFO, informer.AllHandlers()...) })
 	return pool.Run
 }
 
@@ -108,8 +100,7 @@ func waitForStatus(t *testing.T, probe string, code int, ended <-chan struct{}) 
 func TestSecondSignalExitsImmediately(t *testing.T) {
 	const child = "MILLRACE_TEST_CHILD_FLAGS"
 	if flags := os.Getenv(child); flags != "" {
-		wiring := manager.Wiring{Start: createPods, NewInformer: newInformer, StartInformer: startInformer}
-		os.Exit(App{Wiring: wiring}.Execute(context.Background(), strings.Split(flags, " "), func(string) string { return "" }, os.Stdout, os.Stderr))
+		os.Exit(App{Wiring: createPods}.Execute(context.Background(), strings.Split(flags, " "), func(string) string { return "" }, os.Stdout, os.Stderr))
 	}
 	for name, c := range map[string]struct {
 		first, second syscall.Signal // If second is 0, the test unblocks the reconcile instead.

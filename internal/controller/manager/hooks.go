@@ -26,14 +26,14 @@ type ControllerHooks struct {
 	tracing              *tracing.Controller // nil if tracing is off
 	registerQueueMetrics func(*Queue)
 
-	// Set by Register.
+	// Set by Scope.AddRunPool.
 	queue      *Queue
 	pool       *reconcile.Pool
 	activeRuns runs.Active
 }
 
 // ControllerHooks returns the hooks for the controller that reconciles a resource.
-// The wiring must call their Queue and Register methods.
+// The wiring must call their QueueTrace method, and then [Scope.AddRunPool].
 func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
 	h := &ControllerHooks{scope: s, name: name, resource: resource,
 		debugHooks: s.process.inspector.Controller(name, resource), tracing: s.Tracer.Controller(name)}
@@ -41,29 +41,23 @@ func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
 	return h
 }
 
-// Name returns the controller's name, as used in metrics and logs.
-func (h *ControllerHooks) Name() string { return h.name }
-
-// Queue adds the name and the hooks to a queue's configuration.
-func (h *ControllerHooks) Queue(cfg workqueue.Config[types.NamespacedName]) workqueue.Config[types.NamespacedName] {
-	cfg.Trace, h.registerQueueMetrics = metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
-	cfg.Name, cfg.Trace = h.name, h.tracing.Queue(h.debugHooks.Queue(cfg.Trace))
-	return cfg
+// QueueTrace returns the hooks of the work queue.
+func (h *ControllerHooks) QueueTrace() workqueue.Trace[types.NamespacedName] {
+	trace, register := metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
+	h.registerQueueMetrics = register
+	return h.tracing.Queue(h.debugHooks.Queue(trace))
 }
 
 // Dropped returns a stand-in queue that enqueues nothing. It records that an event was filtered
 // out, so that `millrace why` can show the reason.
 func (h *ControllerHooks) Dropped(reason string) handler.Queue { return h.debugHooks.Dropped(reason) }
 
-// Func wraps fn to trace each reconcile, and to run it only while this replica holds its Lease.
-func (h *ControllerHooks) Func(fn reconcile.Func) reconcile.Func {
-	return h.tracing.Func(h.scope.term.Guard(fn))
-}
+// WithTraceSpan wraps fn to trace each reconcile. If tracing is off, it returns fn.
+func (h *ControllerHooks) WithTraceSpan(fn reconcile.Func) reconcile.Func { return h.tracing.Func(fn) }
 
-// Pool adds the hooks to a worker pool's configuration.
-func (h *ControllerHooks) Pool(cfg reconcile.PoolConfig) reconcile.PoolConfig {
-	cfg.Trace = h.tracing.Pool(h.debugHooks.Pool(h.scope.Metrics.Pool(h.name, cfg.Workers)))
-	return cfg
+// PoolTrace returns the hooks of a pool with the given number of workers.
+func (h *ControllerHooks) PoolTrace(workers int) reconcile.Trace {
+	return h.tracing.Pool(h.debugHooks.Pool(h.scope.Metrics.Pool(h.name, workers)))
 }
 
 // TaskRuns returns the hooks of the TaskRun reconciler.
@@ -76,11 +70,12 @@ func (h *ControllerHooks) PipelineRuns(active runs.Active) pipelinerun.Trace {
 	return h.tracing.PipelineRuns(h.scope.Metrics.PipelineRuns(h.scope.RunMetrics(active)))
 }
 
-// Register adds the queue and pool to the metrics, the debug page and [Scope.Pools].
-func (h *ControllerHooks) Register(queue *Queue, pool *reconcile.Pool, active runs.Active) {
+// AddRunPool adds the pool and the queue of one kind of run to [Scope.Pools], the metrics and the debug page.
+// When this replica becomes the leader, the manager enqueues every run in the cache of active.
+func (s *Scope) AddRunPool(pool *reconcile.Pool, queue *Queue, active runs.Active, h *ControllerHooks) {
 	h.queue, h.pool, h.activeRuns = queue, pool, active
 	h.registerQueueMetrics(queue)
 	h.tracing.Attach(active.Store())
 	h.debugHooks.Attach(queue, pool)
-	h.scope.Metrics.Alarms(h.name, pool)
+	s.Metrics.Alarms(h.name, pool)
 }

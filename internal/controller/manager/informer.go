@@ -1,16 +1,20 @@
 package manager
 
 import (
+	"context"
 	"runtime/debug"
 	"slices"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/client-go/rest"
 
 	"millrace/fifo"
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/metrics"
-	"millrace/internal/controller/shard"
 	"millrace/reconcile"
 	"millrace/reflector"
+	"millrace/transform"
 	"millrace/wire"
 )
 
@@ -26,14 +30,19 @@ type Informer struct {
 	// Handlers run on every replica. LeaderHandlers run after them, and only on the leader, so that
 	// a standby replica keeps its caches warm and its queues empty.
 	Handlers, LeaderHandlers []func(indexer.Change)
-	// Live selects objects that are in use and must stay uncompressed. Nil selects none.
-	Live func(*wire.Object) bool
+	// KeepUncompressed selects the objects that are in use, which the Packer must skip. Nil selects none.
+	KeepUncompressed func(*wire.Object) bool
 	// Optional means that the readiness probe does not wait for this cache to sync. The controller then keeps
 	// working even if its RBAC rules come from an older release and do not allow this informer's watch.
 	Optional bool
 
 	leading        func(indexer.Change) bool
 	beforeHandlers func(resource string) // Host.Handling, or nil
+}
+
+// AddLeaderHandler appends a handler to LeaderHandlers. Call it before the informer starts.
+func (c *Informer) AddLeaderHandler(handle func(indexer.Change)) {
+	c.LeaderHandlers = append(c.LeaderHandlers, handle)
 }
 
 // AllHandlers returns the handlers to pass to Indexer.Run, in the order in which they must run.
@@ -60,36 +69,38 @@ func Sources(informers ...*Informer) []reconcile.Source {
 	return sources
 }
 
-// An InformerConfig configures one informer's reflector, FIFO and indexer. The manager fills it in with the hooks
-// for metrics, tracing and the debug page, and [Wiring.NewInformer] builds the informer from it.
-type InformerConfig struct {
-	Name      string // names the cache in logs and probes
-	Reflector reflector.Config
-	FIFO      fifo.Config
-	Shard     shard.Range // the namespaces to cache; the zero value selects all
-	OnForeign func()      // counts an object that was dropped because it is outside Shard
+// InformerHooks connect one informer of a scope to metrics, tracing and the debug page.
+type InformerHooks struct {
+	FIFO      fifo.Trace // for fifo.Config.Trace
+	OnForeign func()     // counts an object that was dropped because it is outside [Scope.Shard]
 
-	watchStages func(*reflector.Reflector, *fifo.FIFO, *indexer.Indexer)
-	scope       *Scope // nil for the manager's own informers, which outlive every scope
+	scope *Scope
+	name  string
+	chain metrics.Chain
 }
 
-// InformerConfig returns the configuration of an informer that caches the scope's namespaces. The argument name is usually
-// a resource, such as "pods". If a controller reconciles that resource, call [Scope.ControllerHooks] before this method.
-func (s *Scope) InformerConfig(name string, source reflector.Config) InformerConfig {
-	source.Namespace = s.Config.WatchNamespace
-	for _, c := range s.controllers {
-		if c.resource == name {
-			source.Facets = slices.Concat(source.Facets, c.tracing.Facets(), s.prunerFacets(name))
+// InformerHooks returns the hooks for an informer. The name is usually a resource, such as "pods".
+// If a controller reconciles that resource, call [Scope.ControllerHooks] before this method.
+func (s *Scope) InformerHooks(name string) InformerHooks {
+	chain := s.process.informerHooks(s.Metrics, name)
+	return InformerHooks{FIFO: chain.FIFO, OnForeign: chain.Foreign, scope: s, name: name, chain: chain}
+}
+
+// AddTo adds the hooks to a reflector's configuration. For a kind of run, it also adds the facets that tracing and cleanup read.
+func (h InformerHooks) AddTo(source reflector.Config) reflector.Config {
+	for _, c := range h.scope.controllers {
+		if c.resource == h.name {
+			source.Facets = slices.Concat(source.Facets, c.tracing.Facets(), h.scope.prunerFacets(h.name))
 		}
 	}
-	cfg := s.process.informerConfig(name, source, s.process.informerHooks(s.Metrics, name))
-	cfg.FIFO.Transform, cfg.Shard, cfg.scope = s.transform, s.namespaceRange, s
-	return cfg
+	return h.scope.process.addReflectorHooks(source, h.name, h.chain)
 }
 
-func (p *process) informerConfig(name string, source reflector.Config, hooks metrics.Chain) InformerConfig {
-	source.Pulse, source.Rand, source.Trace = p.clients.apiSuccessSignal, p.host.Random(name), hooks.Source
-	return InformerConfig{Name: name, Reflector: source, FIFO: fifo.Config{Trace: hooks.FIFO}, OnForeign: hooks.Foreign, watchStages: hooks.Watch}
+func (p *process) addReflectorHooks(source reflector.Config, name string, hooks metrics.Chain) reflector.Config {
+	source.Pulse = p.clients.apiSuccessSignal
+	source.Rand = p.host.Random(name)
+	source.Trace = hooks.Source
+	return source
 }
 
 // informerHooks connects an informer to metrics, the debug page and tracing.
@@ -104,17 +115,9 @@ func (p *process) informerHooks(registry *metrics.Registry, name string) metrics
 	return hooks
 }
 
-// Register combines a reflector, FIFO and indexer into an Informer, and adds it to the metrics and probes. All three must be built from cfg.
-func (cfg InformerConfig) Register(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) *Informer {
-	cfg.watchStages(source, deltas, store)
-	c := &Informer{Indexer: store, FIFO: deltas, Reflector: source}
-	if cfg.scope != nil {
-		cfg.scope.addInformer(c)
-	}
-	return c
-}
-
-func (s *Scope) addInformer(c *Informer) {
+// AddInformer adds an informer to [Scope.Informers], the metrics and the probes, and gives it a Packer. Its stages must be built with hooks.
+func (s *Scope) AddInformer(c *Informer, hooks InformerHooks) {
+	hooks.chain.Watch(c.Reflector, c.FIFO, c.Indexer)
 	c.leading = s.Leading
 	if s.Config.Shards == 0 {
 		c.beforeHandlers = s.process.host.Handling
@@ -122,7 +125,7 @@ func (s *Scope) addInformer(c *Informer) {
 	if s.Config.PackAfter != 0 {
 		c.Packer = indexer.NewPacker(c.Indexer, indexer.PackConfig{
 			After: s.Config.PackAfter,
-			Live:  func(o *wire.Object) bool { return c.Live != nil && c.Live(o) }, // a closure, because c.Live is set later
+			Live:  func(o *wire.Object) bool { return c.KeepUncompressed != nil && c.KeepUncompressed(o) }, // a closure, because the field is set later
 			Trace: indexer.PackTrace{Swept: freeOSMemoryAfterCompression()},
 		})
 	}
@@ -140,4 +143,24 @@ func freeOSMemoryAfterCompression() func(indexer.Sweep) {
 			freed = 0
 		}
 	}
+}
+
+// newOwnInformer builds an informer for objects that the manager itself reads, such as a settings ConfigMap.
+// It belongs to no scope, so it has no shard filter, leader handlers or Packer.
+func (p *process) newOwnInformer(client rest.Interface, resource string, source reflector.Config, strip transform.Func, hooks metrics.Chain) *Informer {
+	c := &Informer{Indexer: indexer.New(resource)}
+	c.FIFO = fifo.New(c.Indexer, fifo.Config{Transform: strip, Trace: hooks.FIFO})
+	source.Room = c.FIFO.Room
+	c.Reflector = reflector.New(client, resource, c.FIFO, p.addReflectorHooks(source, resource, hooks))
+	hooks.Watch(c.Reflector, c.FIFO, c.Indexer)
+	if p.host.OwnInformer != nil {
+		p.host.OwnInformer(c)
+	}
+	return c
+}
+
+// startOwnInformer starts the goroutines of an informer from newOwnInformer.
+func startOwnInformer(ctx context.Context, group *errgroup.Group, c *Informer) {
+	group.Go(func() error { return c.Reflector.Run(ctx) })
+	group.Go(func() error { return c.Run(ctx, c.FIFO, c.Handlers...) })
 }

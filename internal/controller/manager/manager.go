@@ -40,6 +40,8 @@ type Host struct {
 	Random func(resource string) rand.Source
 	// Handling is called on the informer's goroutine before it handles each change, unless sharding is on.
 	Handling func(resource string)
+	// OwnInformer is called with each informer that the manager builds for itself, so that a test can read its cache.
+	OwnInformer func(*Informer)
 	// Collector is the transport for exporting traces.
 	Collector http.RoundTripper
 	// Registry is the transport for looking up images, and for checking that workspace files still exist.
@@ -169,7 +171,7 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 		p.clients.Resolvers.CheckSettingsUntil(cacheCtx)
 		return nil
 	})
-	p.webhook.run(cacheCtx, group, p.wiring)
+	p.webhook.run(cacheCtx, group)
 	return runWorkers
 }
 

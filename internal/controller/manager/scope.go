@@ -19,21 +19,12 @@ import (
 	"millrace/internal/controller/shard"
 	"millrace/internal/controller/tracing"
 	"millrace/reconcile"
-	"millrace/transform"
 )
 
-// Wiring holds the functions that build and start the informers and workers. The manager decides when to call them.
-type Wiring struct {
-	// NewInformer connects one informer's reflector, FIFO and indexer. StartInformer starts the informer's goroutines in group.
-	// The manager calls both functions for the objects that it watches itself, such as the settings ConfigMaps.
-	NewInformer   func(client rest.Interface, resource string, cfg InformerConfig) *Informer
-	StartInformer func(ctx context.Context, group *errgroup.Group, informer *Informer)
-
-	// Start builds the informers and controllers of a scope, and starts the informers. Without sharding, the manager calls Start once.
-	// With sharding, it calls Start whenever the replica's namespace range changes. The manager calls runWorkers
-	// once, when this replica first becomes the leader. To drain the workers, it cancels the context that it passed to runWorkers.
-	Start func(ctx context.Context, group *errgroup.Group, scope *Scope) (runWorkers func(context.Context) error)
-}
+// A Wiring builds the informers and controllers of a scope, and starts the informers. Without sharding, the manager calls it once.
+// With sharding, it calls it whenever the replica's namespace range changes. The manager calls runWorkers
+// once, when this replica first becomes the leader. To drain the workers, it cancels the context that it passed to runWorkers.
+type Wiring func(ctx context.Context, group *errgroup.Group, scope *Scope) (runWorkers func(context.Context) error)
 
 // A Scope holds the informers and controllers for one range of namespaces, which is
 // all namespaces unless sharding is on. Its caches start empty and its metrics at zero.
@@ -43,12 +34,11 @@ type Scope struct {
 	Metrics     *metrics.Registry
 	Tracer      *tracing.Tracer // nil if tracing is off
 	CloudEvents *cloudevents.Sender
-	// OthersSendCloudEvents reports whether Tekton's events controller sends the runs' CloudEvents instead of Millrace. [Wiring.Start] may set it.
+	// OthersSendCloudEvents reports whether Tekton's events controller sends the runs' CloudEvents instead of Millrace. The [Wiring] may set it.
 	OthersSendCloudEvents func() bool
 
 	process        *process
 	namespaceRange shard.Range
-	transform      transform.Func // strips the fields that no reconciler reads
 	term           leader.Term
 	workers        *workers
 	pruneTrace     func() prune.Trace // registers the metrics in the first term
@@ -64,22 +54,22 @@ type Scope struct {
 func newScope(p *process, hashRange shard.Range) *Scope {
 	s := &Scope{
 		Config: p.cfg, API: p.clients, Metrics: p.registry.Part(), Tracer: p.tracer,
-		process: p, namespaceRange: hashRange, transform: p.clients.Settings.Now().Transform(),
+		process: p, namespaceRange: hashRange,
 	}
 	s.CloudEvents, s.pruneTrace = s.newCloudEventSender(), sync.OnceValue(s.Metrics.Pruner)
 	return s
 }
 
-// start calls Wiring.Start, which builds the scope's informers and controllers. The informers run until cacheCtx is cancelled.
+// start calls the Wiring, which builds the scope's informers and controllers. The informers run until cacheCtx is cancelled.
 func (s *Scope) start(cacheCtx context.Context, group *errgroup.Group) {
-	s.workers = newWorkers(cacheCtx, group, s.process.wiring.Start(cacheCtx, group, s))
+	s.workers = newWorkers(cacheCtx, group, s.process.wiring(cacheCtx, group, s))
 	s.process.currentScope.Store(s)
 }
 
 // NewTestScope returns an empty scope with default settings, so that a test can build
 // and drive the informers and workers itself. The clients are closed when ctx ends.
 func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Config) (*Scope, error) {
-	p, err := newProcess(cfg, restConfig, Host{}, Wiring{})
+	p, err := newProcess(cfg, restConfig, Host{}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +81,13 @@ func NewTestScope(ctx context.Context, cfg config.Config, restConfig *rest.Confi
 }
 
 // Leading is a predicate that is true while this replica is the leader.
-func (s *Scope) Leading(c indexer.Change) bool { return s.standby.IsOver(c) }
+func (s *Scope) Leading(c indexer.Change) bool { return s.standby.IsLeader(c) }
+
+// OnlyWhileLeading wraps fn so that it runs only while this replica holds its Lease. Losing the Lease cancels the reconciles in flight.
+func (s *Scope) OnlyWhileLeading(fn reconcile.Func) reconcile.Func { return s.term.Guard(fn) }
+
+// Shard returns the range of namespaces that this replica caches. Without sharding, it selects all.
+func (s *Scope) Shard() shard.Range { return s.namespaceRange }
 
 // Informers returns the registered informers.
 func (s *Scope) Informers() []*Informer { return slices.Clone(s.informers) }

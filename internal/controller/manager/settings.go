@@ -115,9 +115,11 @@ type settingsInformer struct {
 // watchConfigMap builds the informer for one settings ConfigMap. A change enqueues no runs.
 func (p *process) watchConfigMap(name string) settingsInformer {
 	source := reflector.Config{Kind: "ConfigMap", Format: wire.Protobuf, Namespace: p.cfg.Namespace, FieldSelector: "metadata.name=" + name}
-	cfg := p.informerConfig("configmaps", source, p.informerHooks(p.registry, "configmaps/"+name))
-	cfg.FIFO.Transform = p.clients.Settings.Now().Transform()
-	c := settingsInformer{Informer: p.wiring.NewInformer(p.clients.Core, "configmaps", cfg), key: types.NamespacedName{Namespace: p.cfg.Namespace, Name: name}}
+	hooks := p.informerHooks(p.registry, "configmaps/"+name)
+	c := settingsInformer{
+		Informer: p.newOwnInformer(p.clients.Core, "configmaps", source, p.clients.Settings.Now().Transform(), hooks),
+		key:      types.NamespacedName{Namespace: p.cfg.Namespace, Name: name},
+	}
 	if initial := p.clients.initialConfigMaps[name]; initial != nil {
 		c.initialUID = initial.UID
 	}
@@ -139,7 +141,7 @@ func (p *process) startSettingsInformer(ctx context.Context, group *errgroup.Gro
 		}
 		s.Take(key.Name, configMap.UID, configMap.Data)
 	}}
-	p.wiring.StartInformer(ctx, group, c.Informer)
+	startOwnInformer(ctx, group, c.Informer)
 	// Check that the ConfigMap still exists. A deletion before the initial list produces no event.
 	group.Go(func() error {
 		select {

@@ -96,9 +96,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 
 	informerFor := func(client rest.Interface, namespace, resource, name, kind string, strip transform.Func) *Informer {
 		source := reflector.Config{Kind: kind, Format: wire.JSON, Namespace: namespace, FieldSelector: "metadata.name=" + name}
-		informerConfig := p.informerConfig(resource, source, registry.Chain(resource+"/"+name))
-		informerConfig.FIFO.Transform = strip
-		return p.wiring.NewInformer(client, resource, informerConfig)
+		return p.newOwnInformer(client, resource, source, strip, registry.Chain(resource+"/"+name))
 	}
 	// watchByName adds an informer for a single object. The callers strip the large CRD schemas and
 	// the Secret's data from the caches.
@@ -182,7 +180,7 @@ func (h webhookServer) reconcileCertificate(ctx context.Context, _ types.Namespa
 	return reconcile.Result{RequeueAfter: after}, err
 }
 
-func (h webhookServer) run(ctx context.Context, group *errgroup.Group, wiring Wiring) {
+func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 	if h.listener == nil {
 		return
 	}
@@ -193,10 +191,10 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group, wiring Wi
 			return []types.NamespacedName{{Name: certificateQueueKey}}
 		}
 		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.certificateQueue, key)}
-		wiring.StartInformer(ctx, group, c)
+		startOwnInformer(ctx, group, c)
 	}
 	for _, c := range h.policyInformers {
-		wiring.StartInformer(ctx, group, c)
+		startOwnInformer(ctx, group, c)
 	}
 	group.Go(func() error { return leader.UnlessStopped(ctx, h.certificateWorkers.Run)(ctx) })
 	group.Go(func() error {

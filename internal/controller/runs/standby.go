@@ -15,8 +15,8 @@ import (
 // the queue would otherwise grow without bound.
 type Standby struct{ isLeader atomic.Bool }
 
-// IsOver is a predicate that is true from TakeOver to StepDown.
-func (s *Standby) IsOver(indexer.Change) bool { return s.isLeader.Load() }
+// IsLeader is a predicate that is true from TakeOver to StepDown.
+func (s *Standby) IsLeader(indexer.Change) bool { return s.isLeader.Load() }
 
 // StepDown disables the handlers again.
 func (s *Standby) StepDown() { s.isLeader.Store(false) }

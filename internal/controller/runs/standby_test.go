@@ -38,7 +38,7 @@ func TestStandbyQueuesNothingUntilTakeOver(t *testing.T) {
 	var s Standby
 	store, runs := cacheOfRuns()
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
-	handle := handler.When(s.IsOver, handler.Enqueue("taskruns", queue))
+	handle := handler.When(s.IsLeader, handler.Enqueue("taskruns", queue))
 	for i := range 100 {
 		addRun(t, store, i, handle)
 	}
@@ -96,7 +96,7 @@ func TestUnfinishedRunsAreEnqueuedFirst(t *testing.T) {
 			s.isLeader.Store(name == "first list")
 			store, runs := cacheOfRuns()
 			queue := workqueue.New(workqueue.Config[types.NamespacedName]{})
-			handle := handler.When(s.IsOver, Enqueue("taskruns", runs, queue))
+			handle := handler.When(s.IsLeader, Enqueue("taskruns", runs, queue))
 			runUntilSynced(t, store, firstList(t, store, runs.succeededFacet, list.String()), handle)
 			takeOver(&s, runs, queue)
 			if n := queue.Len(); n != 102 {
