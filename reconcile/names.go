@@ -1,6 +1,6 @@
 package reconcile
 
-import "millrace/internal/base/pure"
+import "millrace/internal/base/collect"
 
 // MaxName is the maximum length of a child's name. The name must fit in a label value.
 const MaxName = pure.MaxName

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/workqueue"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // MaxSkew is how far the API server's clock may be ahead of the local clock before its timestamps

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/internal/base/fastjson"
-	"millrace/internal/engine/partial"
+	"millrace/internal/base/partial"
 )
 
 // Get reads one object as JSON. It returns an *UnreadableError if the object does not decode as T.

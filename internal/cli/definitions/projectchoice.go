@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/yamlread"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"

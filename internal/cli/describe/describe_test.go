@@ -17,8 +17,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/command"
-	"millrace/internal/engine/features/rerun"
 	"millrace/internal/engine/retrywait"
+	"millrace/internal/rerunplan"
 	"millrace/test/util/golden"
 	"millrace/test/util/require"
 )

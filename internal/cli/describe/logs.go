@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // These limits bound the cost of a run with many failures, huge log lines or an unreachable node.

@@ -10,7 +10,7 @@ import (
 
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // matrix describes a matrix task that has at least one combination with a run.

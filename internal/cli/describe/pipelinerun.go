@@ -13,9 +13,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/graph"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/engine/features/rerun"
+	"millrace/internal/rerunplan"
 )
 
 // A pipeline builds the tasks of one PipelineRun.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/terminal"
 )
 

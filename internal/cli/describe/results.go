@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/terminal"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/secretmarks"
 )
 

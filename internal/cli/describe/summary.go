@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/cachespec"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/stepusage"

@@ -19,7 +19,7 @@ import (
 	kjson "sigs.k8s.io/json"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/lint"

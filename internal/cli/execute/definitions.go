@@ -17,7 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"

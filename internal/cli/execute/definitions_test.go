@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/plan"

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/plan"

@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/variables"
 )

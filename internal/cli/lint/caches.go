@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/base/cachespec"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // checkCaches warns about the entries of crds.AnnotationCache that a task cannot use. Admission reports those that are wrong for any task.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // An objectIndex finds the definition that a name refers to. It is not safe for concurrent use.

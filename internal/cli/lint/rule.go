@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"millrace/internal/api/validation"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // A Rule names a kind of finding. Users write these names in scripts, so they must not change.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/worktree"
 )

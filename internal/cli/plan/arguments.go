@@ -14,7 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/variables"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/graph"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // This file finds the tasks and steps that clone a repository, with the URL and the destination of each. workingtree.go replaces

@@ -12,7 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"

@@ -10,7 +10,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // This file reads a step's shell script, to learn what the step does with git repositories. It reads the commands in order and ignores

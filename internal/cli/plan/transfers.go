@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/uploads"

@@ -9,7 +9,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/test/util/require"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/config"
-	"millrace/internal/engine/features/rerun"
+	"millrace/internal/rerunplan"
 )
 
 const (

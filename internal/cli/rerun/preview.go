@@ -17,16 +17,16 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/mounted"
 	"millrace/internal/base/pac"
-	"millrace/internal/base/pure"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/engine/features/rerun"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/objectstate"
+	"millrace/internal/rerunplan"
 	"millrace/reconcile/call"
 )
 

@@ -1,5 +1,5 @@
 // Package rerun previews and creates a copy of a PipelineRun, for `millrace rerun`.
-// Package internal/engine/features/rerun decides what the copy can reuse.
+// Package internal/rerunplan decides what the copy can reuse.
 package rerun
 
 import (
@@ -19,8 +19,8 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/features/concurrency"
-	"millrace/internal/engine/features/rerun"
 	"millrace/internal/origin"
+	"millrace/internal/rerunplan"
 	"millrace/reconcile/call"
 )
 

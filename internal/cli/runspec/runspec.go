@@ -11,8 +11,8 @@ import (
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
-	"millrace/internal/engine/features/rerun"
+	"millrace/internal/base/collect"
+	"millrace/internal/rerunplan"
 )
 
 // LabelPipelineTask is on every run that a PipelineRun created.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/project"

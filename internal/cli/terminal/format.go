@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // Cell formats a value on one line, and makes an empty value visible.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/files/edits"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"

@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/wire"
 	"millrace/workqueue"
 )

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/engine/partial"
+	"millrace/internal/base/partial"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"

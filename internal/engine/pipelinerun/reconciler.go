@@ -14,7 +14,7 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/shell"
+	"millrace/internal/engine/runclient"
 	"millrace/reconcile"
 )
 

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/shell"
+	"millrace/internal/engine/runclient"
 )
 
 // A runRecord is all that the reconciler remembers about one PipelineRun. It shrinks to

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/runinfo"
-	"millrace/internal/engine/shell"
+	"millrace/internal/engine/runclient"
 	"millrace/wire"
 )
 

@@ -14,7 +14,7 @@ import (
 	"slices"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 // Hold returns the status of a run that is waiting to retry. It is the failed attempt's status with the given

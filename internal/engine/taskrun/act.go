@@ -17,7 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/beside"
 	"millrace/internal/engine/coschedule"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/reconcile"
 	"millrace/reconcile/call"

@@ -17,7 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/features/prestart"
 	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/variables"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )

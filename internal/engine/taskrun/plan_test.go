@@ -14,7 +14,7 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/test/util/fixture"
 )
 

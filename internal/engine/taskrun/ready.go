@@ -14,7 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/reconcile/call"
 )

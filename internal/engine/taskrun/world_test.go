@@ -22,7 +22,7 @@ import (
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
 )

@@ -28,7 +28,7 @@ func edgeMutations() []Mutation {
 		},
 		{ // I16 allows two simultaneous retests to swap their outcomes.
 			Name: "neither-reuses", Description: "after a crash, a retest takes its own reservation for the other retest's", CaughtBy: "I16",
-			Dir: "internal/engine/features/reuse", Plans: crashes, Compare: true,
+			Dir: "internal/engine/features/rerun", Plans: crashes, Compare: true,
 			Old: `continuedBy(source), "/"); `,
 			New: `continuedBy(source)+map[bool]string{true: "-other"}[mutated("neither-reuses") && continuedBy(source) != ""], "/"); `,
 		},
@@ -44,13 +44,13 @@ func edgeMutations() []Mutation {
 		},
 		{ // I19 allows a new PVC if each task that succeeded runs again.
 			Name: "new-pvc-for-one-task", Description: "a rerun that reuses only one task gets a new PVC", CaughtBy: "I19",
-			Dir: "internal/engine/features/rerun", Plans: history(3),
+			Dir: "internal/rerunplan", Plans: history(3),
 			Old: `if !claim.uploaded && !v.reusedTasksUse(claim) {`,
 			New: `if !claim.uploaded && !v.reusedTasksUse(claim) || mutated("new-pvc-for-one-task") && len(plan.Reused) == 1 {`,
 		},
 		{ // I33 allows the refusal of a rerun whose source was refused.
 			Name: "second-rerun-refused", Description: "a rerun is refused because its source was a rerun", CaughtBy: "I33",
-			Dir: "internal/engine/features/rerun", Plans: history(115),
+			Dir: "internal/rerunplan", Plans: history(115),
 			Old: `len(source.Status.ChildReferences) == 0 && !IsRerun(source):`,
 			New: `len(source.Status.ChildReferences) == 0 && !IsRerun(source),
 		source.Annotations[crds.AnnotationRerunOf] != "" && mutated("second-rerun-refused"):`,

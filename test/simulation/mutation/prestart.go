@@ -12,7 +12,7 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "adopted-pod-replaced", Description: "a slow adoption counts as failed, so a pod whose step has started is replaced", CaughtBy: "I23",
-			Dir: "internal/engine/features/waiting", Plans: workloadOnly("prestart: results"),
+			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: results"),
 			Old: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
 `,
 			New: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
@@ -34,7 +34,7 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "old-image-adopted", Description: "a waiting pod is adopted although its image tag was pushed again", CaughtBy: "I22b",
-			Dir: "internal/engine/features/waiting", Plans: workloadOnly("prestart: changed inputs"),
+			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: changed inputs"),
 			Old: `&& !strings.HasSuffix(*u.image, "@"+digest) {`, New: `&& !strings.HasSuffix(*u.image, "@"+digest) && !mutated("old-image-adopted") {`,
 		},
 		{
@@ -57,7 +57,7 @@ func prestartMutations() []Mutation {
 		},
 		{
 			Name: "deadline-from-pod-start", Description: "an adopted pod's deadline ignores the time that it waited", CaughtBy: "I21",
-			Dir: "internal/engine/features/waiting", Plans: []simulation.Plan{
+			Dir: "internal/engine/features/prestart", Plans: []simulation.Plan{
 				{Seed: 1, Workload: simulation.Prestart}, {Seed: 2, Workload: simulation.Prestart}, {Seed: 3, Workload: simulation.Prestart},
 			},
 			Old: `+int64(waited/time.Second)+`,

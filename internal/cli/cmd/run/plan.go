@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/check"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/execute"
 	"millrace/internal/cli/project"

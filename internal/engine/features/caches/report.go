@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/cachespec"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/buildcache"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"

@@ -8,8 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/pac"
-	"millrace/internal/base/pure"
 )
 
 // markOrigin gives a run the metadata of Pipelines-as-Code for a pull request (P), a merge (M) or an incoming webhook (I),

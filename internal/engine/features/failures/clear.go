@@ -5,7 +5,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 )
 
 // Tekton Chains copies the annotations of a completed run into its signed provenance, which may be public. So a run empties its list of

@@ -17,8 +17,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/pure"
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"

@@ -5,7 +5,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 )
 
 // TaskRuns applies crds.AnnotationStepFailureReason.

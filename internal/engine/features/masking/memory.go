@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 )
 

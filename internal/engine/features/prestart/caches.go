@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/wire"
 )
 

@@ -5,7 +5,7 @@
 // the TaskRuns, the TaskRun reconciler builds and adopts the pods, and this package decides which
 // waiting pods exist. The decisions are pure functions in plan.go, placement.go and shortage.go.
 //
-// Package internal/engine/features/waiting holds the reconcilers' part.
+// Package internal/engine/features/prestart holds the reconcilers' part.
 //
 // # Guarantees
 //

@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 )
 
 const (

@@ -7,15 +7,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/pure"
-	"millrace/internal/engine/features/rerun"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/runstatus"
+	"millrace/internal/rerunplan"
 )
 
 // contents describes what a run's registry workspaces contain at one point in the pipeline, such as the start of a task.

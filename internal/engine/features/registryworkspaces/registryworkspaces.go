@@ -18,7 +18,7 @@ import (
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 )
 

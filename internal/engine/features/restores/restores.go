@@ -12,7 +12,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
 	taskfailure "millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/plan"
+	"millrace/internal/engine/taskrun/planner"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.

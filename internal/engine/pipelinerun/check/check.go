@@ -16,7 +16,7 @@ import (
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"

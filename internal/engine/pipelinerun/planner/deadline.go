@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/runinfo"
 )

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/pure"
 	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/children"

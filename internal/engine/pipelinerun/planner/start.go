@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/frozen"
 	"millrace/internal/engine/pipelinerun/check"

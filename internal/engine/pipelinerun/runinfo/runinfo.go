@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/resolution"

@@ -15,7 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/describe"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"

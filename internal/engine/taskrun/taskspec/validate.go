@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/pure"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/variables"
 )

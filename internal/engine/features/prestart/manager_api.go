@@ -1,0 +1,265 @@
+package prestart
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
+
+	"millrace/crds"
+	"millrace/handler"
+	"millrace/indexer"
+	"millrace/internal/base/collect"
+	"millrace/internal/base/secretmarks"
+	"millrace/reconcile"
+	"millrace/reconcile/call"
+)
+
+const (
+	// timeLimit bounds the API calls of one Sync, because the run's next reconcile waits for them.
+	timeLimit = 2 * time.Second
+	// conflictRetry is the first delay after a delete failed because the cached pod was stale.
+	conflictRetry = 200 * time.Millisecond
+	errorRetry    = time.Second
+)
+
+// Upcoming is a TaskRun that a PipelineRun expects to create next.
+type Upcoming struct {
+	Run   *crds.TaskRun // has placeholders for the values that are not known yet
+	After []string      // the names of the running TaskRuns that Run waits for
+}
+
+// Parts are the dependencies of a Manager. Only PriorityClasses and ManagedBy are optional.
+type Parts struct {
+	// The informer of Pods must extract PodFacets, and that of TaskRuns the status and reason of
+	// the Succeeded condition.
+	Pods, TaskRuns, PipelineRuns   *indexer.Indexer
+	TaskRunQueue, PipelineRunQueue handler.Queue
+	Client                         Client
+	// Build returns the waiting pod of a TaskRun, or nil or ErrUnverifiable if the task cannot be prestarted.
+	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
+	// Count is called once for each Outcome of each pod.
+	Count func(Outcome)
+	// Recorder reports on a PipelineRun that a task gets no waiting pod because of ErrUnverifiable.
+	Recorder call.Recorder
+	// PriorityClasses lists the cluster's PriorityClasses. If it is nil, all pods are assumed to have a priority of at least 0.
+	PriorityClasses func(context.Context) ([]schedulingv1.PriorityClass, error)
+	// ManagedBy lists the values of spec.managedBy that this controller handles. Default: crds.ManagedBy.
+	ManagedBy []string
+}
+
+// A Manager creates and deletes waiting pods. It is safe for concurrent use with different runs.
+type Manager struct {
+	parts  Parts
+	caches caches
+
+	mu       sync.Mutex
+	runs     map[types.NamespacedName]*runState // the unfinished runs that have opted in
+	deleting map[types.UID]Outcome              // the pods that this process deleted, until they leave the cache
+	backoffs map[types.UID]deleteBackoff        // the waiting pods whose last delete failed
+}
+
+// A runState is used only by the worker that reconciles the run.
+type runState struct {
+	uid      types.UID
+	attempts map[string]attempt  // by TaskRun name
+	claims   map[string]claimUse // by PVC name
+}
+
+// New returns a Manager and adds its indexes to the caches. It starts no goroutines.
+func New(parts Parts) *Manager {
+	return &Manager{
+		parts: parts, caches: newCaches(parts.Pods, parts.TaskRuns, parts.PipelineRuns),
+		runs: map[types.NamespacedName]*runState{}, deleting: map[types.UID]Outcome{}, backoffs: map[types.UID]deleteBackoff{},
+	}
+}
+
+// StepDown forgets what another leader could make untrue. Call it after losing the Lease, when no reconcile is in progress.
+func (m *Manager) StepDown() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	clear(m.runs)
+	clear(m.deleting)
+	clear(m.backoffs)
+}
+
+// HasPods reports whether the PipelineRun with that UID has waiting pods.
+func (m *Manager) HasPods(run types.UID) bool { return m.caches.podsByRunUID.Len(run) > 0 }
+
+// Sync creates the waiting pods of upcoming, and deletes the run's waiting pods that no TaskRun
+// will adopt. If requeue is not zero, the caller should call Sync again after that time.
+func (m *Manager) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming) (requeue time.Duration, err error) {
+	state := m.trackRun(run) // before the caches are read, so that the handlers report every later change
+	if len(upcoming) == 0 && !m.HasPods(run.UID) {
+		return 0, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeLimit)
+	defer cancel()
+	o, err := m.observe(ctx, run, upcoming, state)
+	if err != nil {
+		return 0, err
+	}
+	a := plan(o, time.Now())
+	requeue, err = m.deletePods(ctx, a.deletions, state)
+	if requeue > 0 { // a pod that should be gone still takes its room
+		return requeue, err
+	}
+	requeue = a.requeue
+	shortages := sync.OnceValue(m.caches.shortages)
+	for _, u := range a.candidates {
+		if a.room <= 0 {
+			break
+		}
+		if ctx.Err() != nil {
+			return conflictRetry, nil
+		}
+		next := m.tryCreate(ctx, run, u, o, shortages)
+		state.attempts[u.Run.Name] = next
+		if next.uncached {
+			a.room--
+		} else if !next.closed {
+			requeue = pure.Soonest(requeue, max(conflictRetry, time.Until(next.notBefore)))
+		}
+	}
+	return requeue, nil
+}
+
+func (m *Manager) trackRun(run *crds.PipelineRun) *runState {
+	key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	state := m.runs[key]
+	if state == nil || state.uid != run.UID {
+		state = &runState{run.UID, map[string]attempt{}, map[string]claimUse{}}
+	}
+	if run.IsDone() {
+		delete(m.runs, key)
+	} else {
+		m.runs[key] = state
+	}
+	return state
+}
+
+// stateOf returns nil for a run that has not opted in, or has completed.
+func (m *Manager) stateOf(run types.NamespacedName) *runState {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.runs[run]
+}
+
+func (m *Manager) observe(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming, state *runState) (observation, error) {
+	o := observation{upcoming: upcoming, adoptable: map[string]bool{}, predecessors: map[string]placement{}, claims: state.claims, attempts: state.attempts}
+	for _, pod := range m.undeletedPods(types.NamespacedName{Namespace: run.Namespace, Name: run.Name}) {
+		if !metav1.IsControlledBy(pod, run) {
+			continue
+		}
+		name := taskRunOf(pod)
+		o.pods, o.adoptable[name] = append(o.pods, pod), m.caches.isAdoptable(run, name)
+		state.attempts[name] = attempt{tries: state.attempts[name].tries, closed: true}
+		if slices.ContainsFunc(upcoming, func(u Upcoming) bool { return u.Run.Name == name }) {
+			if err := m.readClaims(ctx, pod, state.claims); err != nil {
+				return o, err
+			}
+		}
+	}
+	for _, u := range upcoming {
+		for _, name := range u.After {
+			if _, ok := o.predecessors[name]; !ok {
+				o.predecessors[name] = m.caches.placementOfTaskRun(run, name)
+			}
+		}
+	}
+	return o, nil
+}
+
+// readClaims adds the pod's PVCs to claims. It reads each from the API server once.
+func (m *Manager) readClaims(ctx context.Context, pod *corev1.Pod, claims map[string]claimUse) error {
+	for _, name := range claimNames(pod) {
+		if _, ok := claims[name]; ok {
+			continue
+		}
+		switch claim, err := m.parts.Client.GetClaim(ctx, types.NamespacedName{Namespace: pod.Namespace, Name: name}); {
+		case err == nil:
+			claims[name] = claimUseOf(claim)
+		case !call.IsAnswer(err):
+			return fmt.Errorf("get PersistentVolumeClaim %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// tryCreate builds a candidate's pod and creates it if the pod may wait. It returns the candidate's
+// new attempt. An error only delays this candidate.
+func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcoming, o observation, shortages func() []shortage) attempt {
+	tries := o.attempts[u.Run.Name].tries
+	pod, err := m.buildPod(ctx, run, u, o)
+	if err == nil && pod == nil {
+		return attempt{closed: true}
+	}
+	if err == nil {
+		if must, _ := mustGiveWay(footprintOf(pod), shortages(), time.Now()); must {
+			return attempt{tries: tries, notBefore: time.Now().Add(giveWayPause)}
+		}
+		_, err = m.parts.Client.CreatePod(ctx, pod, false)
+	}
+	log := klog.FromContext(ctx).V(2).WithValues("taskRun", u.Run.Name)
+	switch {
+	case err == nil:
+		m.parts.Count(Created)
+		log.Info("Created a waiting pod")
+		return attempt{tries: tries + 1, uncached: true, closed: true}
+	case errors.Is(err, ErrUnverifiable):
+		about := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Namespace: run.Namespace, Name: run.Name, UID: run.UID}
+		because := secretmarks.Parse(u.Run.Annotations[crds.AnnotationSecretMarks]).Hide(err.Error()) // it may quote an image from a result
+		m.parts.Recorder.Event(about, corev1.EventTypeNormal, "NotPrestarted", fmt.Sprintf("the pod of %q is not prestarted, because %s", u.Run.Name, because))
+		return attempt{closed: true}
+	case apierrors.IsAlreadyExists(err):
+		return attempt{tries: tries + 1, closed: true}
+	case call.IsAnswer(err) && !apierrors.IsConflict(err): // a Conflict means that concurrent creates updated a ResourceQuota
+		m.parts.Count(Rejected)
+		log.Info("The waiting pod was rejected; the TaskRun will create its own", "err", err)
+		return attempt{closed: true}
+	default:
+		log.Info("Cannot create a waiting pod", "err", err)
+		return attempt{tries: tries + 1, notBefore: time.Now().Add(errorRetry << tries)}
+	}
+}
+
+// buildPod returns nil if the TaskRun must not have a waiting pod.
+func (m *Manager) buildPod(ctx context.Context, run *crds.PipelineRun, u Upcoming, o observation) (*corev1.Pod, error) {
+	pod, err := m.parts.Build(ctx, u.Run)
+	if err != nil || pod == nil || needsOwnResources(pod) {
+		return nil, err
+	}
+	kind := schema.FromAPIVersionAndKind(crds.APIVersion, crds.KindPipelineRun)
+	pod.OwnerReferences = []metav1.OwnerReference{reconcile.ControllerReference(run, kind)}
+	if err := m.readClaims(ctx, pod, o.claims); err != nil || !followsPredecessors(pod, o.placementsOf(u.After), o.claims) {
+		return nil, err
+	}
+	admitted, err := m.parts.Client.CreatePod(ctx, pod, true)
+	if err != nil {
+		return nil, err
+	}
+	if disturbs, err := m.disturbsOthers(ctx, admitted); disturbs {
+		return nil, err
+	}
+	if err := CheckContainers(pod, admitted); err != nil {
+		return nil, err
+	}
+	inputs, err := m.parts.Client.ReadInputs(ctx, admitted)
+	if err != nil {
+		return nil, err
+	}
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, crds.AnnotationPodInputs, inputs.String())
+	return pod, nil
+}

@@ -1,0 +1,134 @@
+package reuse
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/notes"
+	"millrace/internal/engine/pipelinerun/failure"
+	"millrace/internal/engine/pipelinerun/planner"
+	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/resolution"
+	"millrace/internal/rerunplan"
+)
+
+// A snapshot holds what a rerun copies from its source run. It is taken once, before the rerun
+// waits in a concurrency group.
+type snapshot struct {
+	Pending        []resolution.Outcome            // definitions that a resolver is still fetching; if there are any, no other field counts
+	Annotations    map[string]string               // status annotations to store in the rerun
+	Claims         []*metav1.PartialObjectMetadata // the PVCs from volumeClaimTemplates that the rerun takes over
+	StoredPipeline *resolution.Document            // the remote Pipeline, as the source run stored it in a ResolutionRequest
+	Failure        *failure.Failure                // why the source run cannot be reused
+	CopyOf         string                          // if set, another run gets the reuse, such as the rerun that the Dashboard copied
+}
+
+// copySource makes the writes that precede a rerun's start.
+func copySource(p *planner.Planner) (planner.Plan, bool) {
+	s := notes.Get[*snapshot](p.Notes)
+	switch {
+	case rerun.NeedsRequester(p.Run):
+		return nameRequester(p, cmp.Or(s, &snapshot{})), true
+	case s == nil, rerun.IsRerun(p.Run), p.State == planner.CancelledEarly:
+		return planner.Plan{}, false
+	case len(s.Pending) > 0:
+		return p.AwaitResolver(crds.PipelineRunReasonResolvingTaskRef, "definitions to compare", s.Pending...), true
+	default:
+		return storeSnapshot(p, s), true
+	}
+}
+
+// nameRequester writes the annotation that tells a rerun from copies of it; see rerun.NeedsRequester.
+func nameRequester(p *planner.Planner, s *snapshot) planner.Plan {
+	name := cmp.Or(s.CopyOf, p.Run.Name)
+	patch := planner.PatchMetadata{Annotations: map[string]string{crds.AnnotationReuseRequest: name + "/" + p.Run.Annotations[crds.AnnotationRerunOf]}}
+	return planner.Plan{Why: "copies of the rerun must run every task", Actions: []planner.Action{patch}, Requeue: time.Millisecond}
+}
+
+func prepareStatus(p *planner.Planner, started *crds.PipelineRun) *failure.Failure {
+	delete(started.Status.Annotations, crds.StatusSourcePipeline)
+	recordNestedPipeline(p, started)
+	return nil
+}
+
+func storeSnapshot(p *planner.Planner, s *snapshot) planner.Plan {
+	if s.Failure != nil {
+		return p.FailEarly(s.Failure)
+	}
+	next := p.AddStatusAnnotations("the rerun copies its source", s.Annotations)
+	// If the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again.
+	if doc := s.StoredPipeline; doc != nil && len(p.Rejected) == 0 {
+		next.Actions = slices.Insert(next.Actions, 0, planner.StoreDefinition(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.Now))
+	}
+	for _, claim := range s.Claims {
+		if !hasTakenOver(p.Run, claim) {
+			next.Actions = slices.Insert(next.Actions, 0, planner.Action(shareClaim{claim}))
+		}
+	}
+	return next
+}
+
+// withSigningDisabled stops Tekton Chains from signing a rerun in which a TaskRun built an artifact
+// from reused tasks. Omitting the artifact from status.results is not enough, because Chains can
+// also read the TaskRuns' results. The TaskRun itself is still signed. It also covers a rerun that
+// keeps its artifact results, because Chains signs completed runs if it is installed later.
+func withSigningDisabled(p *planner.Planner, next planner.Plan) planner.Plan {
+	last := planner.CompletionActionIndex(next)
+	if last < 0 || p.DAG == nil || len(p.DAG.Earlier) == 0 || p.Run.Annotations[crds.AnnotationChainsSigned] != "" {
+		return next
+	}
+	disable := func() planner.Plan {
+		unsigned := planner.PatchMetadata{Annotations: map[string]string{crds.AnnotationChainsSigned: "failed"}}
+		next.Actions = slices.Insert(next.Actions, last, planner.Action(unsigned))
+		return next
+	}
+	completion, _ := next.Actions[last].(planner.PatchStatus)
+	if !rerun.ChainsWatches(p.Run) && slices.ContainsFunc(completion.Status.Results, func(r crds.PipelineRunResult) bool { return rerun.IsSubject(r.Name) }) {
+		return disable()
+	}
+	affected := affectedByReuse(p.DAG)
+	var unread []string
+	for _, c := range p.Children {
+		if c.Kind != crds.KindTaskRun || !c.Done() || !affected[p.DAG.Task(c.PipelineTask)] {
+			continue
+		}
+		results, read := p.DAG.Results[c.Name]
+		if !read {
+			unread = append(unread, c.Name)
+		}
+		if slices.ContainsFunc(results, func(r crds.TaskRunResult) bool { return rerun.IsSubject(r.Name) }) {
+			return disable()
+		}
+	}
+	if len(unread) > 0 {
+		slices.Sort(unread)
+		return planner.Plan{Why: "task results may name artifacts that Tekton Chains would sign", Results: unread}
+	}
+	return next
+}
+
+// claimsByWorkspace returns the PVC behind each workspace of a run that has started.
+func claimsByWorkspace(run *crds.PipelineRun, config *planner.Config) (map[string]string, *failure.Failure) {
+	p := &planner.Planner{Observation: planner.Observation{Run: run}, Config: config}
+	if f := p.LoadPipeline(run.Status.PipelineSpec); f != nil {
+		return nil, f
+	}
+	claims := map[string]string{}
+	for _, b := range run.Spec.Workspaces {
+		if names := p.ChildBuilder.ClaimNames([]crds.WorkspacePipelineTaskBinding{{Name: b.Name}}); len(names) > 0 {
+			claims[b.Name] = names[0]
+		}
+	}
+	return claims, nil
+}
+
+// hasTakenOver reports whether run is already the last run of a PVC; see takeOver.
+func hasTakenOver(run *crds.PipelineRun, claim *metav1.PartialObjectMetadata) bool {
+	return claim.Annotations[crds.AnnotationLastRun] == lastRunValue(run)
+}
+
+func lastRunValue(run *crds.PipelineRun) string { return run.Name + "/" + string(run.UID) }
