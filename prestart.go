@@ -6,7 +6,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/features"
 	"millrace/internal/engine/features/prestart"
 	"millrace/reconcile"
 )
@@ -19,7 +18,7 @@ func (a *app) attachPrestart() {
 		TaskRunQueue: a.taskRunController.queue, PipelineRunQueue: a.pipelineRunController.queue,
 		Client: prestart.APIClient{Core: a.API.Core},
 		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
-			return features.WaitingPod(ctx, a.taskRunReconciler, run)
+			return prestart.Pod(ctx, a.taskRunReconciler, run)
 		},
 		Count:     a.Metrics.Prestart(),
 		Recorder:  a.API.Recorder,

@@ -106,7 +106,7 @@ func (a *app) buildPipelineRunReconciler() {
 
 			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.serviceAccounts.Indexer).Get,
 		},
-		API:      pipelinerun.API{Client: a.Tracer.Children(client), Objects: client, Pins: client, Reuse: client},
+		Client:   a.Tracer.Children(client),
 		Gate:     c.gate,
 		Recorder: a.API.Recorder,
 		Trace:    c.hooks.PipelineRuns(a.activePipelineRuns),

@@ -30,3 +30,10 @@ func CopyRunMetadata(source metav1.Object) (labels, annotations map[string]strin
 	PreventSigning(annotations)
 	return labels, annotations
 }
+
+// StripGroupMembership removes the labels and annotations that make a run a member of a concurrency group.
+func StripGroupMembership(labels, annotations map[string]string) {
+	maps.DeleteFunc(labels, func(name, _ string) bool { return name == LabelQueue || strings.HasPrefix(name, LabelSlot) })
+	delete(annotations, AnnotationQueueTicket)
+	delete(annotations, AnnotationParentQueues)
+}

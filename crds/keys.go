@@ -2,7 +2,7 @@ package crds
 
 // This file declares every label and annotation under millrace.dev. Stored objects have these keys,
 // so none may change. A key that ends with a dot or a slash is a prefix. Writers and readers are
-// named by their package under reconcile, or by their command.
+// named by their package under internal, or by their command.
 //
 // In the groups that start with "Users write", each key's comment is its entry in docs/reference/annotations.md.
 // After editing one, run make generate WHAT=annotations.
@@ -112,7 +112,7 @@ const (
 	AnnotationReuseKey = "millrace.dev/reuse-key"
 )
 
-// Package features/reuse writes these keys, and package rerun decides from them whether tasks can be reused.
+// Package features/rerun writes these keys, and package rerunplan decides from them whether tasks can be reused.
 const (
 	// AnnotationMountedBy is on a PVC that a PipelineRun created. It names another run's TaskRun that has mounted the PVC for writing.
 	AnnotationMountedBy = "millrace.dev/mounted-by"
@@ -247,7 +247,7 @@ const (
 	StatusWorkspaceSeconds = "millrace.dev/workspace-seconds"
 	// StatusWorkspaceWarning says that a TaskRun's pulled files may differ from what a PVC would hold. "millrace describe" and "millrace run" read it.
 	StatusWorkspaceWarning = "millrace.dev/workspace-warning"
-	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerun also reads it.
+	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerunplan also reads it.
 	StatusWorkspaceProblems = "millrace.dev/workspace-problems"
 	// StatusWorkspaceSaving holds the outcome of a failed attempt, as JSON, while the attempt's stopped pod is still pushing its files.
 	StatusWorkspaceSaving = "millrace.dev/workspace-saving"
@@ -363,7 +363,7 @@ const (
 	StatusFailedFirst = "millrace.dev/failed-first"        // the task whose failure triggered AnnotationFailFast
 	StatusClaimOf     = "millrace.dev/pvc."                // per workspace: the PVC's name, if Tekton or another run created the PVC
 	// StatusCombinations, per task, is the number of matrix combinations. It is set if the matrix has a parallelism limit, or if the run
-	// stopped before it created all of the matrix's child runs. Package rerun also reads it.
+	// stopped before it created all of the matrix's child runs. Package rerunplan also reads it.
 	StatusCombinations = "millrace.dev/combinations."
 	// StatusCustomTaskDeadline is the time at which a stopping run no longer waits for its cancelled custom tasks.
 	StatusCustomTaskDeadline = "millrace.dev/custom-task-deadline"

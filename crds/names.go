@@ -58,11 +58,17 @@ func IsGroup(apiVersion string) bool {
 // ResolverCluster is the built-in resolver, which needs no configuration.
 const ResolverCluster = "cluster"
 
-// LabelTask names the Task of a TaskRun.
-const LabelTask = "tekton.dev/task"
-
-// LabelPipeline names the Pipeline of a PipelineRun.
-const LabelPipeline = "tekton.dev/pipeline"
+// Tekton puts these labels on child runs and pods, and so does Millrace. tkn, the Dashboard and Tekton Results depend on them.
+const (
+	LabelTask           = "tekton.dev/task"           // the name of a TaskRun's Task
+	LabelTaskRun        = "tekton.dev/taskRun"        // the name of a pod's TaskRun
+	LabelTaskRunUID     = "tekton.dev/taskRunUID"     // the UID of that TaskRun
+	LabelPipeline       = "tekton.dev/pipeline"       // the name of a PipelineRun's Pipeline
+	LabelPipelineRun    = "tekton.dev/pipelineRun"    // the name of the PipelineRun that created a run
+	LabelPipelineRunUID = "tekton.dev/pipelineRunUID" // the UID of that PipelineRun
+	LabelPipelineTask   = "tekton.dev/pipelineTask"   // the pipeline task that a child run executes
+	LabelMemberOf       = "tekton.dev/memberOf"       // the list that has that pipeline task: "tasks" or "finally"
+)
 
 // LabelResolver names the resolver that handles a ResolutionRequest.
 const LabelResolver = "resolution.tekton.dev/type"

@@ -1,6 +1,10 @@
 package crds
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
 
 // Succeeded returns the Succeeded condition, or an Unknown one if it is not set.
 func (tr *TaskRun) Succeeded() Condition {
@@ -40,4 +44,20 @@ func (tr *TaskRun) HasStarted() bool {
 // IsRetriable reports whether the run has retries left.
 func (tr *TaskRun) IsRetriable() bool {
 	return len(tr.Status.RetriesStatus) < tr.Spec.Retries
+}
+
+// TimedOutSuffix ends the status message with which a PipelineRun cancels its children after a timeout.
+// The condition of a cancelled TaskRun quotes that message.
+const TimedOutSuffix = "as the PipelineRun it belongs to has timed out."
+
+// CancelledByTimeout reports whether the status message of a cancelled child run says that its PipelineRun has timed out.
+// Such a child counts as failed rather than cancelled, because it is the one that took too long.
+func CancelledByTimeout[Message ~string](statusMessage Message) bool {
+	return strings.HasSuffix(string(statusMessage), TimedOutSuffix)
+}
+
+// StepFailed reports whether a step's container exited with an error or was OOM-killed. An OOM kill counts even
+// with exit code 0, because the kernel may have killed a child process. It returns false if terminated is nil.
+func StepFailed(terminated *corev1.ContainerStateTerminated) bool {
+	return terminated != nil && (terminated.ExitCode != 0 || terminated.Reason == "OOMKilled")
 }

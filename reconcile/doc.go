@@ -10,6 +10,9 @@
 //	    │                             └───Wrote───┘  │ Result, error
 //	    └─── Forget, AddAfter, AddRateLimited, Done ─┘
 //
+// This package knows nothing of Tekton. Millrace's two Funcs are the Reconcile methods in
+// internal/engine/taskrun and internal/engine/pipelinerun. Package call makes a Func's API requests.
+//
 // The return value decides when the key runs again:
 //
 //	the Func returns                             next reconcile     failures   logged  outcome

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"millrace/internal/base/collect"
 	"millrace/workqueue"
 )
 
@@ -70,10 +69,3 @@ func Causes(ctx context.Context) []workqueue.Cause {
 }
 
 type causesContextKey struct{}
-
-// Pause returns the delay before retrying a temporarily rejected operation. The delay equals the
-// time waited so far, clamped to between 1 and 30 seconds.
-func Pause(waited time.Duration) time.Duration { return pure.Pause(waited) }
-
-// Soonest returns the shorter of two delays, where zero means never.
-func Soonest(a, b time.Duration) time.Duration { return pure.Soonest(a, b) }

@@ -41,7 +41,7 @@ func printShortHelp(root *cobra.Command, streams command.Streams) error {
 }
 
 func commandList(c *cobra.Command) string {
-	return strings.Join(pure.Map(c.Commands(), func(sub *cobra.Command) string { return fmt.Sprintf("  %-11s %s\n", sub.Name(), sub.Short) }), "")
+	return strings.Join(collect.Map(c.Commands(), func(sub *cobra.Command) string { return fmt.Sprintf("  %-11s %s\n", sub.Name(), sub.Short) }), "")
 }
 
 // helpText returns a command's usage, subcommands and flags, with each flag's environment variable.

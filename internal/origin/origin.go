@@ -111,7 +111,6 @@ func unknown(creator Creator, why string) Origin {
 const (
 	labelEventListener = "triggers.tekton.dev/eventlistener"
 	labelTrigger       = "triggers.tekton.dev/trigger"
-	labelParent        = "tekton.dev/pipelineRun"
 
 	setBranch   = "set " + crds.AnnotationCacheBranch + " on the run"
 	emptyBranch = crds.AnnotationCacheBranch + " is empty, which it also is on a copy of a pull request's run"
@@ -138,7 +137,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	}
 	var o Origin
 	switch {
-	case run.GetLabels()[labelParent] != "", isTaskRun && run.GetLabels()[pac.Repository] != "":
+	case run.GetLabels()[crds.LabelPipelineRun] != "", isTaskRun && run.GetLabels()[pac.Repository] != "":
 		return unknown(User, "the run is a copy of a pipeline's task, and a pipeline can choose the metadata of its tasks")
 	case pac.Created(run) && triggered: // earlier releases let a run inherit either from its Pipeline
 		o = fromPAC(run.GetAnnotations()).distrust("the run has the labels of both Tekton Triggers and Pipelines-as-Code")

@@ -83,7 +83,7 @@ func TestCopiesAreNotTrusted(t *testing.T) {
 		"a spec with the git Secret":      withSecret,
 		"a spec with its name":            withParam,
 		"the file in .tekton":             runWith(nil, values{pac.Prefix + "on-event": "[pull_request]", crds.AnnotationCacheBranch: "main"}),
-		"a task":                          &crds.TaskRun{ObjectMeta: runWith(values{labelParent: "ci"}, branch("main")).ObjectMeta},
+		"a task":                          &crds.TaskRun{ObjectMeta: runWith(values{crds.LabelPipelineRun: "ci"}, branch("main")).ObjectMeta},
 		"a task without Tekton's labels":  &crds.TaskRun{ObjectMeta: forged.ObjectMeta},
 		"a run that names an owner":       owned,
 		"a run with a Pipeline's PAC key": both,

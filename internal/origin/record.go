@@ -69,7 +69,7 @@ func Undecided(run metav1.Object, status map[string]string) bool {
 // its Pipeline or Task.
 func Reads(key string) bool {
 	return isTrigger(key) || slices.Contains([]string{
-		labelEventListener, labelTrigger, labelParent, crds.AnnotationCacheBranch, crds.AnnotationLocalSource,
+		labelEventListener, labelTrigger, crds.LabelPipelineRun, crds.AnnotationCacheBranch, crds.AnnotationLocalSource,
 		crds.AnnotationCopied, crds.LabelDashboardRerunOf,
 		pac.Repository, pac.PullRequest, pac.SourceBranch, pac.TargetBranch, pac.URL, pac.SourceURL, pac.EventType, pac.GitProvider,
 	}, key)

@@ -1,4 +1,4 @@
-package rerun
+package rerunplan
 
 import (
 	"regexp"
@@ -8,12 +8,10 @@ import (
 	"millrace/crds"
 )
 
-// AnnotationWithheld is the status annotation that holds a rerun's artifact results if [ChainsWatches] is true. They are left out of
-// status.results, because Tekton Chains would sign them with incomplete provenance: it reads only childReferences, which omit the
-// reused tasks.
-const AnnotationWithheld = crds.StatusWithheld
-
-// ChainsWatches reports whether Tekton Chains handles a run. It looks for the finalizer that Chains adds to runs, because that
+// ChainsWatches reports whether Tekton Chains handles a run. The artifact results of such a rerun go to crds.StatusWithheld instead of
+// status.results, because Chains would sign them with incomplete provenance: it reads only childReferences, which omit the reused tasks.
+//
+// ChainsWatches looks for the finalizer that Chains adds to runs, because that
 // check needs no extra RBAC permission. A new rerun may not have the finalizer yet, so the result is also true if Chains
 // handled the original run.
 func ChainsWatches(run *crds.PipelineRun) bool {

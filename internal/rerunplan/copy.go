@@ -1,4 +1,4 @@
-package rerun
+package rerunplan
 
 import (
 	"strings"
@@ -8,14 +8,10 @@ import (
 	"millrace/crds"
 )
 
-// LabelDashboardRerunOf names the run that the Tekton Dashboard copied.
-const LabelDashboardRerunOf = crds.LabelDashboardRerunOf
-
-// CopyMetadata returns the labels and annotations that a copy of source inherits.
-// leaveGroup removes the membership of a concurrency group; pass concurrency.Strip.
-func CopyMetadata(source metav1.Object, leaveGroup func(labels, annotations map[string]string)) (labels, annotations map[string]string) {
+// CopyMetadata returns the labels and annotations that a copy of source inherits. The copy is in no concurrency group yet.
+func CopyMetadata(source metav1.Object) (labels, annotations map[string]string) {
 	labels, annotations = crds.CopyRunMetadata(source)
-	leaveGroup(labels, annotations)
+	crds.StripGroupMembership(labels, annotations)
 	return labels, annotations
 }
 

@@ -1,4 +1,4 @@
-package rerun
+package rerunplan
 
 import (
 	"fmt"
@@ -120,7 +120,7 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 	tasks := make([]*task, len(g.Nodes))
 	for i := range tasks {
 		t := &task{Node: &g.Nodes[i]}
-		t.combinations = Combinations(source, t.Name)
+		t.combinations = source.StoredMatrixSize(t.Name)
 		for _, c := range earlier.Reused[t.Name] {
 			t.matrixPartlyReused, c.Partial = c.Partial, false
 			t.addChild(c)

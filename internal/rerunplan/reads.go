@@ -1,4 +1,4 @@
-package rerun
+package rerunplan
 
 import (
 	"cmp"
@@ -51,7 +51,7 @@ func StoredReads(annotations map[string]string) (reads Reads, ok bool) {
 
 // Record returns the status annotations that store r.
 func (r Reads) Record() map[string]string {
-	raw, _ := json.Marshal(pure.Merged(r, nil)) //nolint:errchkjson // strings always encode
+	raw, _ := json.Marshal(collect.Merged(r, nil)) //nolint:errchkjson // strings always encode
 	return map[string]string{crds.StatusReads: string(raw)}
 }
 
@@ -59,7 +59,7 @@ func (r Reads) Record() map[string]string {
 // which is new in every run and only gives access to the commit.
 func ObjectsOf(run *crds.TaskRun, pod *corev1.PodSpec) []string {
 	own := mounted.Object{Kind: mounted.Secret, Name: pac.GitSecretOf(run)}
-	return pure.Map(slices.DeleteFunc(mounted.Objects(pod), func(o mounted.Object) bool { return o == own }), mounted.Object.String)
+	return collect.Map(slices.DeleteFunc(mounted.Objects(pod), func(o mounted.Object) bool { return o == own }), mounted.Object.String)
 }
 
 // checkReads compares what the reused tasks have read with the cluster.
@@ -122,7 +122,7 @@ func (v *verifier) readsOf(e execution) (_ Reads, recorded bool) {
 		return reads, ok || runinfo.PipelineRef(e.nested) == nil
 	case e.reused && e.taskRun != nil:
 		reads, ok := StoredReads(e.taskRun.Status.Annotations)
-		return pure.Merged(Reads{LoginsOf(e.taskRun): ""}, reads), ok || !namesDefinitions(e.taskRun) && len(ObjectsOf(e.taskRun, e.declaredPod())) == 0
+		return collect.Merged(Reads{LoginsOf(e.taskRun): ""}, reads), ok || !namesDefinitions(e.taskRun) && len(ObjectsOf(e.taskRun, e.declaredPod())) == 0
 	default:
 		return nil, true
 	}
@@ -149,7 +149,7 @@ func (e execution) declaredPod() *corev1.PodSpec {
 		add(spec.StepTemplate.Env, spec.StepTemplate.EnvFrom)
 	}
 	add(cmp.Or(e.taskRun.Spec.PodTemplate, &crds.PodTemplate{}).Env, nil)
-	pod.Volumes = pure.Map(e.volumes, func(v volume) corev1.Volume { return corev1.Volume{VolumeSource: v.VolumeSource} })
+	pod.Volumes = collect.Map(e.volumes, func(v volume) corev1.Volume { return corev1.Volume{VolumeSource: v.VolumeSource} })
 	return pod
 }
 
@@ -169,7 +169,7 @@ func (v *verifier) reboundWorkspace() string {
 	for _, declared := range slices.Concat(v.source.Spec.Workspaces, v.Run.Spec.Workspaces) {
 		a, b := before[declared.Name], now[declared.Name]
 		// A new size or medium does not change what an emptyDir holds.
-		if a.EmptyDir != nil && b.EmptyDir != nil || a.description == b.description && a.subPath == b.subPath && pure.Same(a.VolumeSource, b.VolumeSource) {
+		if a.EmptyDir != nil && b.EmptyDir != nil || a.description == b.description && a.subPath == b.subPath && collect.Same(a.VolumeSource, b.VolumeSource) {
 			continue
 		}
 		for _, e := range v.executions {

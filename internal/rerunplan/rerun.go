@@ -1,7 +1,7 @@
-// Package rerun decides which tasks of a completed PipelineRun, the source run, a later run reuses. [Decide] selects the
+// Package rerunplan decides which tasks of a completed PipelineRun, the source run, a later run reuses. [Decide] selects the
 // tasks, and [Verify] checks that reusing them cannot change the verdict. Reruns, runs with a reuse key and
-// `millrace rerun` all use both, so they agree. Package features/reuse applies the decision.
-package rerun
+// `millrace rerun` all use both, so they agree. Package features/rerun applies the decision.
+package rerunplan
 
 import (
 	"fmt"
@@ -219,7 +219,7 @@ func (t *task) decideFailedTask() {
 		reason += fmt.Sprintf("; the %d that succeeded will be reused", len(t.succeededChildren))
 	}
 	if len(t.nestedTasksToRepeat) > 0 {
-		t.setActionf(Repeat, "%s, and a nested pipeline runs whole, including %s", reason, List(t.nestedTasksToRepeat))
+		t.setActionf(Repeat, "%s, and a nested pipeline runs whole, including %s", reason, collect.List(t.nestedTasksToRepeat))
 		return
 	}
 	t.setActionf(Run, "%s", reason)
@@ -244,6 +244,3 @@ func (t *task) describeMissingResult() string {
 	}
 	return ""
 }
-
-// List joins the first few names, so that a message stays short.
-func List(names []string) string { return pure.List(names) }

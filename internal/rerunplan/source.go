@@ -1,4 +1,4 @@
-package rerun
+package rerunplan
 
 import (
 	"encoding/json"
@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/base/collect"
+	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/variables"
 )
 
@@ -21,24 +22,24 @@ type SourcePipeline struct {
 }
 
 // Annotations returns the status annotations that store a rerun's plan and pipeline.
-func Annotations(source *crds.PipelineRun, plan Plan, leaveGroup func(labels, annotations map[string]string)) (map[string]string, error) {
+func Annotations(source *crds.PipelineRun, plan Plan) (map[string]string, error) {
 	stored := SourcePipeline{Pipeline: crds.Pipeline{Spec: *source.Status.PipelineSpec}}
 	stored.Pipeline.Name = source.Labels[crds.LabelPipeline]
-	stored.Pipeline.Labels, stored.Pipeline.Annotations = CopyMetadata(source, leaveGroup)
+	stored.Pipeline.Labels, stored.Pipeline.Annotations = CopyMetadata(source)
 	if source.Status.Provenance != nil {
 		stored.RefSource = source.Status.Provenance.RefSource
 	}
-	name, uid := Origin(source)
-	annotations := map[string]string{AnnotationOrigin: name + "/" + string(uid)}
+	name, uid := runinfo.Origin(source)
+	annotations := map[string]string{crds.StatusOrigin: name + "/" + string(uid)}
 	if registry, ok := source.Status.Annotations[crds.AnnotationWorkspaceInputs]; ok {
 		annotations[crds.AnnotationWorkspaceInputs] = registry
 	}
 	if ChainsWatches(source) {
 		annotations[crds.StatusSourceHadChains] = "true"
 	}
-	values := map[string]any{AnnotationPipeline: stored, AnnotationReused: plan.Reused}
+	values := map[string]any{crds.StatusSourcePipeline: stored, crds.StatusReused: plan.Reused}
 	if repeats := plan.Repeats(); len(repeats) > 0 {
-		values[AnnotationRepeated] = repeats
+		values[crds.StatusRepeated] = repeats
 	}
 	for annotation, value := range values {
 		raw, err := json.Marshal(value)
@@ -60,7 +61,7 @@ func (s SourcePipeline) Metadata(original *crds.Pipeline, embedded bool) metav1.
 	if original != nil {
 		meta.Labels, meta.Annotations = original.Labels, original.Annotations
 	}
-	meta.Annotations = pure.Merged(meta.Annotations, nil)
+	meta.Annotations = collect.Merged(meta.Annotations, nil)
 	maps.DeleteFunc(meta.Annotations, func(name, _ string) bool { return isConcurrencySetting(name) })
 	for name, value := range s.Pipeline.Annotations {
 		if isConcurrencySetting(name) {
@@ -96,13 +97,13 @@ func DifferingField(run, source crds.PipelineRunSpec) string {
 		return byName
 	}
 	switch {
-	case !pure.Same(run.PipelineRef, source.PipelineRef):
+	case !collect.Same(run.PipelineRef, source.PipelineRef):
 		return "pipelineRef"
-	case !pure.Same(embedded(run), embedded(source)):
+	case !collect.Same(embedded(run), embedded(source)):
 		return "pipelineSpec"
-	case !pure.Same(variables.Values(nil, run.Params), variables.Values(nil, source.Params)):
+	case !collect.Same(variables.Values(nil, run.Params), variables.Values(nil, source.Params)):
 		return "params"
-	case !pure.Same(claims(run), claims(source)):
+	case !collect.Same(claims(run), claims(source)):
 		return "workspaces"
 	}
 	return ""

@@ -1,23 +1,10 @@
-package rerun
+package rerunplan
 
 import (
 	"encoding/json"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"millrace/crds"
-	"millrace/internal/engine/pipelinerun/runinfo"
-)
-
-// These status annotations hold what a rerun took from its source. Package crds describes each.
-const (
-	AnnotationOrigin       = crds.StatusOrigin
-	AnnotationReused       = crds.StatusReused
-	AnnotationRepeated     = crds.StatusRepeated
-	AnnotationPipeline     = crds.StatusSourcePipeline
-	AnnotationClaimOf      = crds.StatusClaimOf
-	AnnotationCombinations = crds.StatusCombinations
 )
 
 // Children are the reused children of earlier runs, by pipeline task. A rerun omits them from
@@ -37,22 +24,19 @@ type Child struct {
 }
 
 // IsRerun reports whether a run is a rerun that has stored its plan in its status annotations.
-func IsRerun(run *crds.PipelineRun) bool { return run.Status.Annotations[AnnotationOrigin] != "" }
-
-// Origin returns the first run in a series of reruns, which may be the run itself.
-func Origin(run *crds.PipelineRun) (string, types.UID) { return runinfo.Origin(run) }
+func IsRerun(run *crds.PipelineRun) bool { return run.Status.Annotations[crds.StatusOrigin] != "" }
 
 // Stored returns the plan in a rerun's status annotations. Steps holds only the Repeat steps.
 func Stored(run *crds.PipelineRun) (p Plan, err error) {
 	if !IsRerun(run) {
 		return p, nil
 	}
-	if err := json.Unmarshal([]byte(run.Status.Annotations[AnnotationReused]), &p.Reused); err != nil {
-		return p, fmt.Errorf("status.annotations[%s] was modified: %w", AnnotationReused, err)
+	if err := json.Unmarshal([]byte(run.Status.Annotations[crds.StatusReused]), &p.Reused); err != nil {
+		return p, fmt.Errorf("status.annotations[%s] was modified: %w", crds.StatusReused, err)
 	}
-	if raw, ok := run.Status.Annotations[AnnotationRepeated]; ok {
+	if raw, ok := run.Status.Annotations[crds.StatusRepeated]; ok {
 		if err := json.Unmarshal([]byte(raw), &p.Steps); err != nil {
-			return p, fmt.Errorf("status.annotations[%s] was modified: %w", AnnotationRepeated, err)
+			return p, fmt.Errorf("status.annotations[%s] was modified: %w", crds.StatusRepeated, err)
 		}
 	}
 	return p, nil
@@ -65,6 +49,3 @@ const reuseReasonPrefix = "Reused from PipelineRun "
 func ReuseReason(children []Child) crds.SkippingReason {
 	return crds.SkippingReason(reuseReasonPrefix + children[len(children)-1].PipelineRun)
 }
-
-// Combinations returns run.StoredMatrixSize(task).
-func Combinations(run *crds.PipelineRun, task string) int { return run.StoredMatrixSize(task) }

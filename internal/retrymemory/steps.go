@@ -52,7 +52,7 @@ func (s Steps) StoredIn(status crds.TaskRunStatus) crds.TaskRunStatus {
 	if err != nil {
 		panic(err) // unreachable: a Step has only quantities, a string and bools
 	}
-	status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusStepMemory: string(raw)})
+	status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusStepMemory: string(raw)})
 	return status
 }
 

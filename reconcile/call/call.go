@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -115,7 +114,7 @@ type Written struct {
 func WriteObject(ctx context.Context, request *rest.Request, body []byte) (Written, error) {
 	raw, err := Body(request.MaxRetries(0).SetHeader("Accept", acceptMetadata).Body(body).Do(ctx))
 	if err != nil {
-		return Written{}, asWebhookOutage(err)
+		return Written{}, err
 	}
 	var response struct {
 		Metadata Written `json:"metadata"`
@@ -124,30 +123,4 @@ func WriteObject(ctx context.Context, request *rest.Request, body []byte) (Writt
 		return Written{}, fmt.Errorf("decode the response to a write: %w", err)
 	}
 	return response.Metadata, nil
-}
-
-// Find reads an object from the cache. On a miss it reads from the API server, because a new object
-// may not be cached yet. It returns the error for a missing or undecodable object as permanent, and
-// any other error as transient.
-func Find[T any](
-	ctx context.Context, key types.NamespacedName,
-	cache func(types.NamespacedName) (T, bool, error), server func(context.Context, types.NamespacedName) (*T, error),
-) (object *T, permanent, transient error) {
-	cached, ok, err := cache(key)
-	if ok && err != nil {
-		return nil, err, nil
-	}
-	if ok {
-		return &cached, nil, nil
-	}
-	object, err = server(ctx, key)
-	var unreadable *UnreadableError
-	switch {
-	case apierrors.IsNotFound(err), errors.As(err, &unreadable):
-		return nil, err, nil
-	case err != nil:
-		return nil, nil, err
-	default:
-		return object, nil, nil
-	}
 }

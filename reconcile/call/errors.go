@@ -8,8 +8,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"millrace/internal/engine/rejection"
 )
 
 // UnlessGone returns err, or nil if err means that the object was deleted or recreated. For a
@@ -62,9 +60,3 @@ func (e *UnreadableError) Error() string { return e.Err.Error() }
 
 // Unwrap returns the decoder's error.
 func (e *UnreadableError) Unwrap() error { return e.Err }
-
-// MayBeLifted reports whether a rejected create may succeed later with the same object, as after a quota error.
-func MayBeLifted(err error) bool { return rejection.MayBeLifted(err) }
-
-// WebhookAway reports whether an admission webhook is unavailable. The object was then certainly not created.
-func WebhookAway(err error) bool { return rejection.WebhookAway(err) }

@@ -9,11 +9,11 @@ import (
 )
 
 // planning matches the packages that hold the reconcilers' pure decision logic, which must not do I/O.
-var planning = regexp.MustCompile(`^millrace/reconcile/(internal/((taskrun|pipelinerun)/.*|legacy|lostfiles|placement|rejection)|rerun)$`)
+var planning = regexp.MustCompile(`^millrace/internal/(rerunplan|engine/((taskrun|pipelinerun)/.*|childname|legacy|lostfiles|placement|rejection|timing))$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
 var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|imagelookup|registry)|` +
-	`reconcile(/(call|concurrency|coschedule|prestart|internal/(shell|taskrun|pipelinerun)))?))$`)
+	`reconcile(/call)?|internal/engine/(coschedule|features/.*|runclient|taskrun|pipelinerun)))$`)
 
 func TestReconcileDecisionLogicImportsNoAPIClientOrCache(t *testing.T) {
 	checked := 0

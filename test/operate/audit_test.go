@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/test/util/audit"
 )
 
@@ -110,7 +110,7 @@ func (w *auditRecorder) tektonsWritesAfterTakeover(ns, run string) []audit.Reque
 	own := slices.DeleteFunc(slices.Clone(w.writes), func(r audit.Request) bool {
 		return r.Namespace != ns || r.Name != run || !strings.HasSuffix(r.Resource, "/status")
 	})
-	names := []string{run, coschedule.AssistantName(run, ""), coschedule.AssistantName(run, "files")}
+	names := []string{run, placement.AssistantName(run, ""), placement.AssistantName(run, "files")}
 	return slices.DeleteFunc(slices.Clone(w.byTekton), func(r audit.Request) bool {
 		return len(own) == 0 || r.Namespace != ns || r.Received.Before(own[0].Received) || r.Received.After(own[len(own)-1].Received) ||
 			!slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(r.Name+"-", name+"-") })

@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/test/util/testcluster"
 )
 
@@ -46,7 +46,7 @@ func (b besideTest) createTektonsObjects(name string) []string {
 	b.t.Helper()
 	run := &metav1.ObjectMeta{Name: name, UID: types.UID(sh(b.t, b.dir, "kubectl -n team-b get pipelinerun -o jsonpath={.metadata.uid} "+name))}
 	binding := crds.WorkspaceBinding{Name: "files", VolumeClaimTemplate: &corev1.PersistentVolumeClaim{}}
-	claim, assistant := coschedule.TektonClaimName(run.UID, binding), coschedule.AssistantName(name, "")
+	claim, assistant := placement.TektonClaimName(run.UID, binding), placement.AssistantName(name, "")
 	b.mustCreate("--as="+tekton, strings.NewReplacer(
 		"OWNED", fmt.Sprintf("ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: %s, uid: %s, controller: true}]", name, run.UID),
 		"LABELS", "{tekton.dev/pipelineRun: "+name+", app.kubernetes.io/component: affinity-assistant, app.kubernetes.io/instance: "+assistant+"}",
@@ -57,7 +57,7 @@ func (b besideTest) createTektonsObjects(name string) []string {
   selector: {matchLabels: LABELS}, volumeClaimTemplates: [{metadata: {name: CLAIM}, STORAGE}],
   template: {metadata: {labels: LABELS}, spec: {schedulerName: none, containers: [{name: idle, image: busybox}]}}}}`))
 	sh(b.t, b.dir, "kubectl -n team-b wait --for=create --timeout=5m pod/"+assistant+"-0")
-	return []string{"pod/" + assistant + "-0", "statefulset/" + assistant, "pvc/" + claim, "pvc/" + coschedule.TektonAssistantClaimName(run, binding)}
+	return []string{"pod/" + assistant + "-0", "statefulset/" + assistant, "pvc/" + claim, "pvc/" + placement.TektonAssistantClaimName(run, binding)}
 }
 
 // checkTektonCannotCleanUp sends the requests of Tekton's cleanup. The policy must reject them, because it works while Millrace is down.

@@ -58,13 +58,6 @@ func ReferringStep(step *crds.Step, fldPath *field.Path, o Options) field.ErrorL
 	return r.errs
 }
 
-// DeclaredParams validates param declarations.
-func DeclaredParams(specs crds.ParamSpecs, fldPath *field.Path, o Options) field.ErrorList {
-	r := &validationReport{Options: o}
-	r.validateParamSpecs(specs, fldPath)
-	return r.errs
-}
-
 func (r *validationReport) validateTaskSpec(spec *crds.TaskSpec, fldPath *field.Path) {
 	r.validateSteps(spec, fldPath.Child("steps"))
 	if spec.StepTemplate != nil {

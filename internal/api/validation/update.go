@@ -45,7 +45,7 @@ func (o Options) ChangedImmutableLabels(updated, old map[string]string) []string
 	if !o.ImmutableLabels {
 		return nil
 	}
-	return slices.DeleteFunc([]string{crds.LabelPipeline, "tekton.dev/pipelineRun", "tekton.dev/pipelineTask"}, func(key string) bool {
+	return slices.DeleteFunc([]string{crds.LabelPipeline, crds.LabelPipelineRun, crds.LabelPipelineTask}, func(key string) bool {
 		before, wasSet := old[key]
 		after, isSet := updated[key]
 		return !wasSet || isSet && after == before

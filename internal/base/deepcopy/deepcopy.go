@@ -16,11 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Of returns a copy of v that shares no mutable memory with it. Nil and empty values stay distinct.
-// v must have no cycles, and Of panics unless [Supports] accepts its type.
-func Of[T any](v T) T { return *New(&v) }
-
-// New is like [Of], but takes and returns a pointer.
+// New returns a copy of *v that shares no mutable memory with it. Nil and empty values stay distinct.
+// v must have no cycles, and New panics unless [Supports] accepts its type.
 func New[T any](v *T) *T {
 	c := copierFor(reflect.TypeFor[T]())
 	if c == nil {

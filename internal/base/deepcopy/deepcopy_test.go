@@ -28,12 +28,12 @@ func TestCopyIsEqualAndSharesNoMutableMemory(t *testing.T) {
 			func(e *runtime.RawExtension, _ randfill.Continue) { e.Raw = []byte("{}") },
 			func(q *resource.Quantity, _ randfill.Continue) { *q = resource.MustParse("123456789012345678901") }, // needs a big.Int
 		).Fill(&original)
-		copied := deepcopy.Of(original)
+		copied := *deepcopy.New(&original)
 		if !reflect.DeepEqual(copied, original) {
 			t.Fatalf("seed %d: the copy differs", seed)
 		}
 		wantDisjoint(t, "", reflect.ValueOf(copied), reflect.ValueOf(original))
-		pod := deepcopy.Of(original.Pod) // for a Pod, Of calls the generated DeepCopyInto
+		pod := *deepcopy.New(&original.Pod) // for a Pod, New calls the generated DeepCopyInto
 		if !reflect.DeepEqual(pod, original.Pod) {
 			t.Fatalf("seed %d: the pod's copy differs", seed)
 		}
@@ -48,7 +48,7 @@ func (o *outdated) DeepCopyInto(out *outdated) { *out = *o }
 
 func TestOutdatedGeneratedMethodIsNotUsed(t *testing.T) {
 	original := outdated{[]string{"a"}}
-	wantDisjoint(t, "", reflect.ValueOf(deepcopy.Of(original)), reflect.ValueOf(original))
+	wantDisjoint(t, "", reflect.ValueOf(*deepcopy.New(&original)), reflect.ValueOf(original))
 }
 
 func wantDisjoint(t *testing.T, path string, a, b reflect.Value) {

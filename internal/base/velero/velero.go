@@ -6,6 +6,8 @@ package velero
 
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
 )
 
 // LabelRestore names the restore that created an object.
@@ -24,7 +26,7 @@ func Restored(run metav1.Object) bool {
 	}
 	owner := metav1.GetControllerOfNoCopy(run)
 	// A plugin can link a restored child to its restored parent, but the child's label keeps the parent's old UID.
-	return owner == nil || owner.Kind == "PipelineRun" && run.GetLabels()["tekton.dev/pipelineRunUID"] != string(owner.UID)
+	return owner == nil || owner.Kind == "PipelineRun" && run.GetLabels()[crds.LabelPipelineRunUID] != string(owner.UID)
 }
 
 // Message says why a restored run does not execute.

@@ -50,7 +50,7 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 		requests.Go(func() {
 			var exists bool
 			if lacking[i], exists = unmet(ctx, client, byObject[object]); len(lacking[i]) > 0 && exists {
-				lines[i] = "\n  " + object + ": add the key " + pure.List(slices.Compact(pure.Map(lacking[i], func(n plan.Need) string { return n.Key })))
+				lines[i] = "\n  " + object + ": add the key " + collect.List(slices.Compact(collect.Map(lacking[i], func(n plan.Need) string { return n.Key })))
 				if lacking[i][0].Kind == plan.KindSecret && !slices.ContainsFunc(lacking[i], isByCluster) {
 					lines[i] += ", or " + advice(byObject[object], *client)
 				}
@@ -173,7 +173,7 @@ func missingStorageClasses(ctx context.Context, client *cluster.Client, p *plan.
 			class = fmt.Sprintf("StorageClass %q", *wanted)
 		}
 		lines = append(lines, fmt.Sprintf("\n  %s, for workspace %q: pass --storage-class NAME; the cluster has %s", class, b.Name,
-			cmp.Or(pure.List(pure.Map(classes, (*metav1.PartialObjectMetadata).GetName)), "none")))
+			cmp.Or(collect.List(collect.Map(classes, (*metav1.PartialObjectMetadata).GetName)), "none")))
 	}
 	return lines
 }

@@ -89,7 +89,7 @@ func (a Flags) RESTConfig(stderr io.Writer) (*rest.Config, error) {
 func (a Flags) explain(err error) error {
 	const chooseFile = "set KUBECONFIG or pass --kubeconfig"
 	file, readErr := a.ClientConfig().RawConfig()
-	name, contexts := cmp.Or(a.Context, file.CurrentContext), terminal.Plain(pure.List(slices.Sorted(maps.Keys(file.Contexts))), "")
+	name, contexts := cmp.Or(a.Context, file.CurrentContext), terminal.Plain(collect.List(slices.Sorted(maps.Keys(file.Contexts))), "")
 	switch {
 	case readErr != nil, file.Contexts[name] != nil && !clientcmd.IsEmptyConfig(err):
 		return fmt.Errorf("load cluster configuration: %w", err)

@@ -28,7 +28,7 @@ func (c *Client) RunRequest(request *rest.Request, kind string) *rest.Request {
 func EachTopLevel[T any](ctx context.Context, c *Client, kinds []string, visit func(kind string, run *T)) error {
 	for _, kind := range kinds {
 		request := func() *rest.Request {
-			return c.RunRequest(c.API.Get(), kind).Param("labelSelector", "!"+runspec.LabelPipelineTask)
+			return c.RunRequest(c.API.Get(), kind).Param("labelSelector", "!"+crds.LabelPipelineTask)
 		}
 		if err := Each(ctx, request, func(run *T) { visit(kind, run) }); err != nil {
 			return fmt.Errorf("list %ss: %w", kind, err)

@@ -58,7 +58,7 @@ func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) str
 			return fmt.Sprintf("to run that task of %s, pass --only %s", Describe(o), choice)
 		}
 	}
-	known := pure.Map(runnable, func(o *lint.Object) string { return uniqueName(in, o) })
+	known := collect.Map(runnable, func(o *lint.Object) string { return uniqueName(in, o) })
 	similar := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return !strings.Contains(name, strings.ToLower(choice)) })
 	if nearest := yamlread.Nearest(choice, known); nearest != "" && len(similar) == 0 {
 		similar = []string{nearest}
@@ -67,7 +67,7 @@ func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) str
 	case err == nil && (len(similar) == 0 || strings.ContainsAny(choice, "./")):
 		return "put -f before each file or directory"
 	case len(similar) > 0:
-		return "did you mean " + strings.Join(pure.Map(similar, strconv.Quote), " or ") + "?"
+		return "did you mean " + strings.Join(collect.Map(similar, strconv.Quote), " or ") + "?"
 	default:
 		return "name one of these:" + indented(known)
 	}
@@ -75,7 +75,7 @@ func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) str
 
 // brokenDocuments returns a line for each document that cannot be identified, and for each run or Pipeline that cannot be decoded.
 func brokenDocuments(in *lint.Inputs) []string {
-	problems := pure.Map(in.Unidentified, func(u lint.Unidentified) string { return u.Problem })
+	problems := collect.Map(in.Unidentified, func(u lint.Unidentified) string { return u.Problem })
 	for _, o := range in.Objects {
 		if problem := decodingError(o); problem != "" && (IsRun(o) || o.Kind == crds.KindPipeline) {
 			problems = append(problems, problem)

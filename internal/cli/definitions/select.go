@@ -165,5 +165,5 @@ func choiceOf(o *lint.Object) string { return strings.ToLower(o.Kind) + "/" + Na
 func Describe(o *lint.Object) string { return fmt.Sprintf("%s %q", o.Kind, NameOf(o)) }
 
 func listChoices(objects []*lint.Object) string {
-	return indented(pure.Map(objects, func(o *lint.Object) string { return fmt.Sprintf("%s (%s)", choiceOf(o), o.Position()) }))
+	return indented(collect.Map(objects, func(o *lint.Object) string { return fmt.Sprintf("%s (%s)", choiceOf(o), o.Position()) }))
 }

@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/cli/runspec"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 	"millrace/test/util/testserver"
@@ -124,7 +123,7 @@ func (p pipelineFixture) child(kind, task string, created int) metav1.ObjectMeta
 	p.Status.ChildReferences = append(p.Status.ChildReferences, crds.ChildStatusReference{Kind: kind, Name: name, PipelineTaskName: task})
 	return metav1.ObjectMeta{
 		Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(created),
-		Labels:          map[string]string{labelPipelineRun: p.Name, runspec.LabelPipelineTask: task},
+		Labels:          map[string]string{crds.LabelPipelineRun: p.Name, crds.LabelPipelineTask: task},
 		OwnerReferences: []metav1.OwnerReference{{UID: p.UID, Controller: new(true)}},
 	}
 }
@@ -167,9 +166,11 @@ func (f *taskFixture) reports(status corev1.ConditionStatus, reason, message str
 func (f *taskFixture) scheduled(second int) *taskFixture {
 	f.Status.PodName = fmt.Sprint(f.Name, "-pod", len(f.Status.RetriesStatus))
 	f.pod = &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: f.Status.PodName, CreationTimestamp: at(second), Labels: labels.Merge(f.Labels, labels.Set{labelTaskRun: f.Name})},
-		Spec:       corev1.PodSpec{NodeName: "node"},
-		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "True", LastTransitionTime: at(second)}}},
+		ObjectMeta: metav1.ObjectMeta{
+			Name: f.Status.PodName, CreationTimestamp: at(second), Labels: labels.Merge(f.Labels, labels.Set{crds.LabelTaskRun: f.Name}),
+		},
+		Spec:   corev1.PodSpec{NodeName: "node"},
+		Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "True", LastTransitionTime: at(second)}}},
 	}
 	f.cluster.objects["pods"] = append(f.cluster.objects["pods"], f.pod)
 	return f.reports("Unknown", "Pending", "Pending")

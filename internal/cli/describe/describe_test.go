@@ -18,7 +18,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/command"
 	"millrace/internal/engine/retrywait"
-	"millrace/internal/rerunplan"
 	"millrace/test/util/golden"
 	"millrace/test/util/require"
 )
@@ -66,7 +65,7 @@ var scenarios = map[string]func(c *fakeCluster){
 	},
 	"limited-matrix": func(c *fakeCluster) {
 		p := c.pipelineRun("run", `{tasks: [{name: test, matrix: {params: [{name: shard, value: "$(params.shards[*])"}]}}]}`)
-		p.Status.Annotations = map[string]string{crds.AnnotationMatrixMaxParallel: "9, test=2", rerun.AnnotationCombinations + "test": "256"}
+		p.Status.Annotations = map[string]string{crds.AnnotationMatrixMaxParallel: "9, test=2", crds.StatusCombinations + "test": "256"}
 		for i := range 18 {
 			start := i / 2 * 10
 			p.task(fmt.Sprint("test#", i), start).scheduled(start).ran(start+3, start+10, map[int]int32{11: 1}[i])
@@ -97,8 +96,8 @@ var scenarios = map[string]func(c *fakeCluster){
 			`{tasks: [{name: build}, {name: test, runAfter: [build], `+shards(2)+`}, {name: sign, params: [{name: d, value: $(tasks.build.results.digest)}]},
 			{name: push, runAfter: [sign]}, {name: cel}]}`)
 		p.CreationTimestamp = at(-3600)
-		p.Status.Annotations = map[string]string{rerun.AnnotationOrigin: "old/uid",
-			rerun.AnnotationReused: `{"build":[{"pipelineRun":"old","name":"old-build"}],` +
+		p.Status.Annotations = map[string]string{crds.StatusOrigin: "old/uid",
+			crds.StatusReused: `{"build":[{"pipelineRun":"old","name":"old-build"}],` +
 				`"test":[{"pipelineRun":"old","name":"old-test-0","matrix":{"shard":"0"}}]}`}
 		p.task("test#1", 0).scheduled(0).ran(2, 10, 75).toBeRetried("").scheduled(30).ran(32, 40, 0)
 		p.Status.SkippedTasks = []crds.SkippedTask{{Name: "sign", Reason: crds.SkippingReasonMissingResults},

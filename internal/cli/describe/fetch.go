@@ -20,12 +20,6 @@ import (
 	"millrace/internal/cli/cluster"
 )
 
-// Millrace and Tekton both set these labels on child runs and pods.
-const (
-	labelPipelineRun = "tekton.dev/pipelineRun"
-	labelTaskRun     = "tekton.dev/taskRun"
-)
-
 // A snapshot holds the objects that describe a run. The lists are selected by label, so they may
 // include the children of an earlier run with the same name.
 type snapshot struct {
@@ -83,7 +77,7 @@ func (c *client) fetch(ctx context.Context, target Target) (*snapshot, error) {
 		return nil, err
 	}
 	snap.taskRun = run
-	c.fetchPods(ctx, snap, target.Namespace, labelTaskRun+"="+target.Name)
+	c.fetchPods(ctx, snap, target.Namespace, crds.LabelTaskRun+"="+target.Name)
 	return snap, nil
 }
 
@@ -126,7 +120,7 @@ func hasChildren(runs []*crds.PipelineRun, kind string) bool {
 }
 
 func childSelector(parents []*crds.PipelineRun) string {
-	return labelPipelineRun + " in (" + strings.Join(pure.Map(parents, (*crds.PipelineRun).GetName), ",") + ")"
+	return crds.LabelPipelineRun + " in (" + strings.Join(collect.Map(parents, (*crds.PipelineRun).GetName), ",") + ")"
 }
 
 func (c *client) fetchPods(ctx context.Context, snap *snapshot, namespace, selector string) {

@@ -76,7 +76,7 @@ func lostLogHints(s *Summary, snap *snapshot) []string {
 	if len(tasks) == 0 {
 		return nil
 	}
-	return []string{"A timeout or cancellation deleted the pod and log of " + pure.List(tasks) +
+	return []string{"A timeout or cancellation deleted the pod and log of " + collect.List(tasks) +
 		`. To keep them in later runs, set keep-pod-on-cancel: "true" in the feature-flags ConfigMap.`}
 }
 

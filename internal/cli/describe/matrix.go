@@ -62,7 +62,7 @@ func nameCombinations(combinations []*Task) {
 		uses[c.DisplayName]++
 	}
 	for _, c := range combinations {
-		values := pure.Map(slices.Sorted(maps.Keys(c.Matrix)), func(name string) string { return name + "=" + c.Matrix[name] })
+		values := collect.Map(slices.Sorted(maps.Keys(c.Matrix)), func(name string) string { return name + "=" + c.Matrix[name] })
 		if uses[c.DisplayName] == 1 {
 			c.Name = c.DisplayName
 		}

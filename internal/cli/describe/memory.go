@@ -9,7 +9,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/cli/runspec"
 	"millrace/internal/retrymemory"
 )
 
@@ -62,7 +61,7 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 		t.Memory = append(t.Memory, memory)
 		t.Detail = joinNonEmpty("; ", t.Detail, fmt.Sprintf("memory of step %s: %s", memory.Step, strings.Join(limits, " → ")))
 		if last := memory.Attempts[len(memory.Attempts)-1]; t.State == Succeeded && last.IsRaised() {
-			field := memoryField{tr.Labels[labelPipelineRun], tr.Labels[runspec.LabelPipelineTask], memory.Step, limitSource(tr, memory.Step)}
+			field := memoryField{tr.Labels[crds.LabelPipelineRun], tr.Labels[crds.LabelPipelineTask], memory.Step, limitSource(tr, memory.Step)}
 			t.memoryAdvice = append(t.memoryAdvice, memoryAdvice{field, last.Limit})
 		}
 	}
@@ -100,7 +99,7 @@ func memoryHints(root *Task) (hints []string) {
 	})
 	for _, field := range fields {
 		hints = append(hints, fmt.Sprintf("In %s, step %s succeeded with %s of memory. To avoid the retries, set limits.memory to %[3]s in %s, "+
-			"and raise the request in proportion.", pure.List(paths[field]), field.step, new(highest[field]), field.source))
+			"and raise the request in proportion.", collect.List(paths[field]), field.step, new(highest[field]), field.source))
 	}
 	return hints
 }

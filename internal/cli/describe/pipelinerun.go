@@ -28,7 +28,7 @@ type pipeline struct {
 	// These maps are keyed by pipeline task.
 	runs    map[string][]child
 	skipped map[string]crds.SkippedTask
-	reused  rerun.Children
+	reused  rerunplan.Children
 	built   map[string]*Task
 }
 
@@ -51,7 +51,7 @@ func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task 
 	for _, skip := range pr.Status.SkippedTasks {
 		p.skipped[skip.Name] = skip
 	}
-	if plan, err := rerun.Stored(pr); err == nil { // the controller reports a damaged plan in the condition
+	if plan, err := rerunplan.Stored(pr); err == nil { // the controller reports a damaged plan in the condition
 		p.reused = plan.Reused
 	}
 	var ordered []*Task
@@ -99,7 +99,7 @@ func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
 		delete(owned, k)
 	}
 	for k, object := range owned {
-		task := object.GetLabels()[runspec.LabelPipelineTask]
+		task := object.GetLabels()[crds.LabelPipelineTask]
 		byTask[task] = append(byTask[task], child{crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object})
 	}
 	return byTask
@@ -219,7 +219,7 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	default:
 		t = &Task{Kind: c.Kind, RunName: c.Name, State: Deleted, Detail: c.Kind + " " + c.Name + " has been deleted"}
 	}
-	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && !strings.Contains(t.Message, timedOutMarker) &&
+	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && !strings.Contains(t.Message, crds.TimedOutSuffix) &&
 		!crds.IsWorkspaceFailure(t.Reason) {
 		t.State = Ignored // only some failures get the reason FailureIgnored
 	}
@@ -228,7 +228,7 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	}
 	t.DisplayName = c.DisplayName
 	if node.Matrix != nil {
-		t.Matrix = rerun.MatrixValues(node.Matrix, params)
+		t.Matrix = rerunplan.MatrixValues(node.Matrix, params)
 	}
 	return t
 }
@@ -270,7 +270,7 @@ func (t *Task) markCancelled() {
 	}
 }
 
-func reusedTask(c rerun.Child, ready time.Time) *Task {
+func reusedTask(c rerunplan.Child, ready time.Time) *Task {
 	t := &Task{State: Reused, Reason: c.Reason, RunName: c.Name, Detail: "from PipelineRun " + c.PipelineRun, end: ready, results: c.Results}
 	if c.Failed {
 		t.Detail += ", where its failure was ignored"
@@ -294,7 +294,7 @@ func (p *pipeline) taskWithoutRun(node *graph.Node, needs []*Task, ready time.Ti
 	case len(unfinished) > 0 && node.Final:
 		t.Detail = "for the tasks before finally"
 	case len(unfinished) > 0:
-		t.Detail = "for " + rerun.List(unfinished)
+		t.Detail = "for " + collect.List(unfinished)
 	default:
 		t.Detail = p.limitDetail(node)
 		if t.end = ready; !ready.IsZero() {
@@ -340,14 +340,14 @@ func (p *pipeline) skipDetail(node *graph.Node, skip crds.SkippedTask, needs []*
 		slices.Sort(causes)
 	default:
 	}
-	return joinNonEmpty(": ", string(skip.Reason), rerun.List(slices.Compact(causes)))
+	return joinNonEmpty(": ", string(skip.Reason), collect.List(slices.Compact(causes)))
 }
 
 // whenDetail shows the when expressions that made a task skip, or returns "" if none did.
 func whenDetail(skip crds.SkippedTask) string {
 	var isFalse, unknown []string
 	for _, w := range skip.WhenExpressions {
-		switch text := fmt.Sprintf("%q %s [%s]", w.Input, w.Operator, strings.Join(pure.Map(w.Values, strconv.Quote), ", ")); {
+		switch text := fmt.Sprintf("%q %s [%s]", w.Input, w.Operator, strings.Join(collect.Map(w.Values, strconv.Quote), ", ")); {
 		case w.CEL != "":
 			unknown = append(unknown, w.CEL)
 		case strings.Contains(text, "$("):

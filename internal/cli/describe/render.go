@@ -355,7 +355,7 @@ func (r *renderer) failures() []string {
 		all = append(all, r.failure(f))
 	}
 	if rest := r.Failures[detailed:]; len(rest) > 0 {
-		names := pure.Map(rest, func(f *Failure) string { return plain(f.Task) })
+		names := collect.Map(rest, func(f *Failure) string { return plain(f.Task) })
 		all = append(all, r.wrapped(noColour, "", fmt.Sprintf("%d more failed: %s", len(rest), strings.Join(names, ", ")), 3))
 		run := plain(r.Namespace + " pipelinerun/" + r.Name + " --failed " + r.clusterFlags)
 		all[detailed] = append(all[detailed], r.paint(dim, "  Their logs: millrace logs -n "+run))

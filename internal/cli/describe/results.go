@@ -49,13 +49,13 @@ func resultLines(value crds.ParamValue) (lines []string, block bool) {
 		if len(value.ArrayVal) == 0 {
 			return []string{"[]"}, false
 		}
-		return pure.Map(value.ArrayVal, func(element string) string { return "- " + oneLine(element) }), true
+		return collect.Map(value.ArrayVal, func(element string) string { return "- " + oneLine(element) }), true
 	case crds.ParamTypeObject:
 		if len(value.ObjectVal) == 0 {
 			return []string{"{}"}, false
 		}
 		keys := slices.Sorted(maps.Keys(value.ObjectVal))
-		return pure.Map(keys, func(key string) string { return oneLine(key) + ": " + oneLine(value.ObjectVal[key]) }), true
+		return collect.Map(keys, func(key string) string { return oneLine(key) + ": " + oneLine(value.ObjectVal[key]) }), true
 	default:
 		text := strings.ReplaceAll(strings.TrimSuffix(value.StringVal, "\n"), "\t", "    ")
 		lines = strings.Split(cmp.Or(terminal.Plain(text, "\n"), `""`), "\n")

@@ -29,7 +29,7 @@ func (t *Task) hideSecrets(secrets secretmarks.Set) {
 	t.Name, t.DisplayName, t.Message, t.Detail = secrets.Hide(t.Name), secrets.Hide(t.DisplayName), secrets.Hide(t.Message), secrets.Hide(t.Detail)
 	t.When = slices.Clone(t.When)
 	for i, when := range t.When {
-		t.When[i].Input, t.When[i].CEL, t.When[i].Values = secrets.Hide(when.Input), secrets.Hide(when.CEL), pure.Map(when.Values, secrets.Hide)
+		t.When[i].Input, t.When[i].CEL, t.When[i].Values = secrets.Hide(when.Input), secrets.Hide(when.CEL), collect.Map(when.Values, secrets.Hide)
 	}
 	for name, value := range t.Matrix {
 		t.Matrix[name] = secrets.Hide(value)
@@ -40,7 +40,9 @@ func (t *Task) hideSecrets(secrets secretmarks.Set) {
 }
 
 func withoutSecrets(value crds.ParamValue, secrets secretmarks.Set) crds.ParamValue {
-	value.StringVal, value.ArrayVal, value.ObjectVal = secrets.Hide(value.StringVal), pure.Map(value.ArrayVal, secrets.Hide), pure.Merged(value.ObjectVal, nil)
+	value.StringVal = secrets.Hide(value.StringVal)
+	value.ArrayVal = collect.Map(value.ArrayVal, secrets.Hide)
+	value.ObjectVal = collect.Merged(value.ObjectVal, nil)
 	for key, text := range value.ObjectVal {
 		value.ObjectVal[key] = secrets.Hide(text)
 	}

@@ -203,7 +203,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	}
 	s.CriticalPath = markCriticalPath(s.Task, "")
 	s.Failures = collectFailures(s.Task)
-	s.Results = pure.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })
+	s.Results = collect.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })
 	s.cacheNotes, s.Warnings = cacheNotes(s.Task)
 	s.Warnings = slices.Concat(s.Warnings, filesWarnings(s.Task), unknownCacheTasks(snap))
 	if snap.podsErr != nil {
@@ -242,14 +242,14 @@ func filesWarnings(root *Task) (warnings []string) {
 		}
 	})
 	for _, text := range texts {
-		warnings = append(warnings, "Files of "+pure.List(paths[text])+": "+text)
+		warnings = append(warnings, "Files of "+collect.List(paths[text])+": "+text)
 	}
 	return warnings
 }
 
 func addChildren[T metav1.Object](b *builder, runs []T) {
 	for _, run := range runs {
-		parent := run.GetLabels()[labelPipelineRun]
+		parent := run.GetLabels()[crds.LabelPipelineRun]
 		b.children[parent] = append(b.children[parent], run)
 	}
 }

@@ -28,17 +28,13 @@ func newRunTask(kind string, c crds.Condition) *Task {
 	case c.Status != corev1.ConditionFalse:
 	case c.Reason == string(crds.TaskRunReasonFailureIgnored):
 		t.State = Ignored
-	case strings.HasSuffix(c.Reason, "Cancelled") && !strings.Contains(c.Message, timedOutMarker):
+	case strings.HasSuffix(c.Reason, "Cancelled") && !strings.Contains(c.Message, crds.TimedOutSuffix):
 		t.State = Cancelled
 	default:
 		t.State = Failed
 	}
 	return t
 }
-
-// timedOutMarker is in the message of a child that was cancelled by its PipelineRun's timeout.
-// Such a child counts as failed, because it is the one that took too long.
-const timedOutMarker = "it belongs to has timed out"
 
 // endOf returns when a run completed, or now if it has not.
 func endOf(c crds.Condition, completion *metav1.Time, now time.Time) time.Time {
@@ -247,7 +243,7 @@ func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
 	switch {
 	case status.IsFailureIgnored():
 		return Ignored, code
-	case exit.ExitCode == 0 && exit.Reason != "OOMKilled":
+	case !crds.StepFailed(exit):
 		return Succeeded, code
 	case outcome == Cancelled:
 		return Cancelled, code
@@ -330,7 +326,7 @@ func cancelDetail(message string) string {
 // customRun describes a custom task. It has no pod, so its whole work counts as steps.
 func customRun(cr *crds.CustomRun, ready, now time.Time) *Task {
 	t := newRunTask(crds.KindCustomRun, cr.Succeeded())
-	if t.State == Failed && cr.IsCancelled() && !strings.Contains(string(cr.Spec.StatusMessage), timedOutMarker) {
+	if t.State == Failed && cr.IsCancelled() && !crds.CancelledByTimeout(cr.Spec.StatusMessage) {
 		t.State = Cancelled // each controller chooses its own reason
 	}
 	t.Retries = len(cr.Status.RetriesStatus)

@@ -111,7 +111,7 @@ func (w *watcher) show(s *Summary) error {
 			return errors.Join(err, writeLines(w.out, render(s, opts, 0)))
 		}
 		// A frame must not scroll, because the cursor cannot return to lines that have left the screen.
-		return w.display.draw(pure.Map(render(s, opts, max(height-1, 1)), func(line string) string { return truncate(line, width) }))
+		return w.display.draw(collect.Map(render(s, opts, max(height-1, 1)), func(line string) string { return truncate(line, width) }))
 	case !s.Done:
 		return writeLines(w.out, w.changes(s))
 	case w.states == nil: // the run had already completed

@@ -17,7 +17,7 @@ import (
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/variables"
 )
 
@@ -70,7 +70,7 @@ func (d *Downloader) bindExistingClaim(ctx context.Context, run metav1.Object, b
 	if b.PersistentVolumeClaim != nil {
 		names = []string{b.PersistentVolumeClaim.ClaimName}
 	} else {
-		names = []string{cmp.Or(status[crds.StatusClaimOf+b.Name], coschedule.ClaimName(run.GetUID(), *b)), coschedule.TektonClaimName(run.GetUID(), *b)}
+		names = []string{cmp.Or(status[crds.StatusClaimOf+b.Name], placement.ClaimName(run.GetUID(), *b)), placement.TektonClaimName(run.GetUID(), *b)}
 	}
 	for _, name := range names {
 		switch claim, err := cluster.Get[corev1.PersistentVolumeClaim](ctx, d.Client, cluster.ResourceClaims, name); {

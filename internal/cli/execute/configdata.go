@@ -35,11 +35,11 @@ func (e *execution) checkConfigData(ctx context.Context, dir string, manifests m
 		if len(versions) == 1 { // the file has not changed
 			continue
 		}
-		file, all := filepath.Join(dir, name), pure.Map(versions, configDataIn)
+		file, all := filepath.Join(dir, name), collect.Map(versions, configDataIn)
 		defined, removed[file] = append(defined, all[0]...), slices.Concat(all[1:]...)
 		for _, local := range all[0] {
 			lacksIt := func(earlier []unstructured.Unstructured) bool {
-				return !slices.ContainsFunc(earlier, func(o unstructured.Unstructured) bool { return pure.Same(o.Object, local.Object) })
+				return !slices.ContainsFunc(earlier, func(o unstructured.Unstructured) bool { return collect.Same(o.Object, local.Object) })
 			}
 			if slices.ContainsFunc(all[1:], lacksIt) {
 				warnings = append(warnings, e.checkEditedData(ctx, file, local, runs)...)
@@ -136,7 +136,7 @@ func (e *execution) removalAdvice(local unstructured.Unstructured, stored map[st
 	case stored["immutable"] == true:
 		return "; the cluster's copy is immutable, so first run kubectl delete " + object
 	case len(extra) > 0:
-		return fmt.Sprintf("; then remove %s with kubectl edit %s", pure.List(slices.Sorted(maps.Keys(extra))), object)
+		return fmt.Sprintf("; then remove %s with kubectl edit %s", collect.List(slices.Sorted(maps.Keys(extra))), object)
 	default:
 		return ""
 	}

@@ -98,7 +98,7 @@ func (e *execution) followMoves(all []localDefinition, lookups []lookup) []local
 		}
 		for _, d := range all {
 			if d.version == nil && d.latest.Namespace == o.Namespace && definitions.Describe(d.latest) == definitions.Describe(o) {
-				all = append(all, localDefinition{d.file, o, d.latest, d.wasRead, !pure.Same(o.Typed, d.latest.Typed)})
+				all = append(all, localDefinition{d.file, o, d.latest, d.wasRead, !collect.Same(o.Typed, d.latest.Typed)})
 				moved[o], moved[d.latest] = true, true
 			}
 		}
@@ -151,7 +151,7 @@ func (e *execution) compare(ctx context.Context, file string, earlier, o *lint.O
 	client.Namespace = cmp.Or(namespace, client.Namespace)
 	raw, err := cluster.Read[json.RawMessage](ctx, client.Object(o.Kind, "", o.Name))
 	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
-	case err == nil && (!pure.Same(specOf(local), specOf(stored)) || !hasMetadataOf(stored, cmp.Or(earlier.Typed, local), local)):
+	case err == nil && (!collect.Same(specOf(local), specOf(stored)) || !hasMetadataOf(stored, cmp.Or(earlier.Typed, local), local)):
 		return errors.New("they differ; " + applyAdvice(&client, file, o.Namespace))
 	case e.changedDuringRun(stored):
 		return errors.New("the cluster's copy changed during the run; run it again")
@@ -170,7 +170,7 @@ func (e *execution) changedDuringRun(stored metav1.Object) bool {
 // them. Other programs may have added more, and an exported file has an outdated copy of kubectl's annotation.
 func hasMetadataOf(stored, earlier, local metav1.Object) bool {
 	for _, of := range []func(metav1.Object) map[string]string{metav1.Object.GetLabels, metav1.Object.GetAnnotations} {
-		for key := range pure.Merged(of(earlier), of(local)) {
+		for key := range collect.Merged(of(earlier), of(local)) {
 			if of(stored)[key] != of(local)[key] && key != corev1.LastAppliedConfigAnnotation {
 				return false
 			}

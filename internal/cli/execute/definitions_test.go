@@ -33,7 +33,7 @@ func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
 	} {
 		warnings := r.checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
-		require.Equal(t, strings.Join(pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
+		require.Equal(t, strings.Join(collect.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
 	}
 }
 
@@ -175,7 +175,7 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 	}
 	// If the earlier version is not valid, any task may have changed.
 	repaired := "mv ci.yaml .git/; sed 's/finally: /finally: a, other: /' .git/ci.yaml > ci.yaml; " + push + "mv .git/ci.yaml ."
-	eachOmittedTask := pure.Map([]string{"deploy", "fetch", "report"}, func(task string) string {
+	eachOmittedTask := collect.Map([]string{"deploy", "fetch", "report"}, func(task string) string {
 		return fmt.Sprintf("ci.yaml has your changes to task %q", task) + unused
 	})
 	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: deploy}, {name: report}]}}`)
@@ -215,7 +215,7 @@ func TestMovedDefinitionThatTheRunMayHaveFetchedIsNamed(t *testing.T) {
 	shell(t, ".", "git init -q; git add .; "+commit+" -m first; mv old.yaml new.yaml")
 	run := decode[crds.TaskRun](t, `{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: hub}}}`)
 	warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run})
-	require.Equal(t, pure.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), []string{"new.yaml", "old.yaml"})
+	require.Equal(t, collect.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), []string{"new.yaml", "old.yaml"})
 }
 
 // The command has read ci.yaml, but only the controller resolves the references of a Task that is not local.
@@ -317,5 +317,5 @@ func TestFileIsCheckedThroughASymlinkAndFromOutsideItsRepository(t *testing.T) {
 	shell(t, "r", "git init -q; git add .; "+commit+" -m first; sed -i.old s/old/new/ *.yaml; ln -s used.yaml link")
 	unrelated := decode[crds.TaskRun](t, "status: {steps: [{name: s, terminationReason: Skipped}]}")
 	warnings := n.createFromFile("r/link").checkDefinitions(t.Context(), []runspec.Run{unrelated})
-	require.Equal(t, pure.Map(warnings, filepath.Base), []string{`other.yaml has your changes to Task "other", which this run does not use`})
+	require.Equal(t, collect.Map(warnings, filepath.Base), []string{`other.yaml has your changes to Task "other", which this run does not use`})
 }

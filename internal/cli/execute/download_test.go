@@ -351,7 +351,7 @@ func TestWatchCanTellADownloadedFileFromAnEdit(t *testing.T) {
 	must(t, tr.download(t.Context()))
 	shell(t, ".", "w b mine")
 	isDownloaded := func(name string) bool { return tr.Watcher.IsDownloaded(filepath.Join(tr.plan.Uploads[0].Root, name)) }
-	require.Equal(t, pure.Map([]string{"a", "b", "c"}, isDownloaded), []bool{true, false, false})
+	require.Equal(t, collect.Map([]string{"a", "b", "c"}, isDownloaded), []bool{true, false, false})
 }
 
 func TestLaterDownloadLeavesARenamedFileDeleted(t *testing.T) {

@@ -66,7 +66,7 @@ func (e *execution) detachHelp() string {
 	if e.plan.Debug {
 		help += fmt.Sprintf("To open a shell in a paused step:\n  millrace attach %s\n", argument)
 	}
-	if outputs := pure.Map(e.plan.Outputs, func(o plan.Output) string { return command.ShellQuote(o.String() + "=" + o.Dir) }); len(outputs) > 0 {
+	if outputs := collect.Map(e.plan.Outputs, func(o plan.Output) string { return command.ShellQuote(o.String() + "=" + o.Dir) }); len(outputs) > 0 {
 		help += fmt.Sprintf("To download the files of --out after it completes:\n  millrace download %s %s\n", argument, strings.Join(outputs, " "))
 	}
 	return help

@@ -33,7 +33,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	}
 	if warnings = append(warnings, e.checkDefinitions(ctx, runs)...); len(e.plan.Uploads) == 0 {
 		if saved := worktree.ChangedSince(e.plan.Files, e.plan.ReadAt); len(saved) > 0 {
-			warnings = append(warnings, pure.List(saved)+" changed during the run, so the run did not test that; run it again")
+			warnings = append(warnings, collect.List(saved)+" changed during the run, so the run did not test that; run it again")
 		}
 		e.Warn(warnings...)
 		return err
@@ -84,11 +84,11 @@ func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]s
 		if saved = slices.DeleteFunc(saved, isOwn); err != nil {
 			warnings = append(warnings, "cannot tell whether a file has changed during the run: "+err.Error())
 		} else if len(saved) > 0 {
-			names := pure.Map(saved, func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })
-			warnings = append(warnings, pure.List(names)+" changed after the upload, so the run did not test that; run it again")
+			names := collect.Map(saved, func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })
+			warnings = append(warnings, collect.List(names)+" changed after the upload, so the run did not test that; run it again")
 		}
 	}
-	return changed, strings.TrimSuffix(subject+" in "+pure.List(parts), " in "), warnings
+	return changed, strings.TrimSuffix(subject+" in "+collect.List(parts), " in "), warnings
 }
 
 // descendants returns the TaskRuns and nested PipelineRuns below a run, in the order of its tasks.
@@ -147,7 +147,7 @@ func weighEvidence(runs []runspec.Run) (found evidence) {
 				continue
 			}
 			// Later steps only find what an earlier one did, and cleanup is expected.
-			if !named[r.State+r.Path] && (r.State != edits.Removed || task.Labels["tekton.dev/memberOf"] != "finally") {
+			if !named[r.State+r.Path] && (r.State != edits.Removed || task.Labels[crds.LabelMemberOf] != "finally") {
 				found.warnings = append(found.warnings, fmt.Sprintf("%s was %s %s step %q, so your version may not have been tested",
 					r.Path, strings.Replace(r.State, edits.Removed, "moved or removed", 1), r.When, name+"/"+r.Step))
 			}
@@ -179,7 +179,7 @@ func unfinished(run, top runspec.Run) (warnings []string) {
 }
 
 func taskName(run runspec.Run) string {
-	return cmp.Or(run.GetLabels()[runspec.LabelPipelineTask], run.GetLabels()[crds.LabelTask], run.GetName())
+	return cmp.Or(run.GetLabels()[crds.LabelPipelineTask], run.GetLabels()[crds.LabelTask], run.GetName())
 }
 
 // notCheckedOut returns the warning for changed files that s lacks, if there are any.
@@ -187,5 +187,5 @@ func notCheckedOut(s worktree.Source, names []string) []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("the run did not get your changes to %s, which git has not checked out in %s", pure.List(names), s.Dir)}
+	return []string{fmt.Sprintf("the run did not get your changes to %s, which git has not checked out in %s", collect.List(names), s.Dir)}
 }

@@ -180,7 +180,7 @@ func TestEvidenceNamesTheTasksAndEachAffectedFile(t *testing.T) {
 			warnings: []string{`gen.c was moved or removed during step "a/s"` + doubt, `f g was rewritten during step "a/t"` + doubt},
 		},
 	} {
-		got := weighEvidence(pure.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
+		got := weighEvidence(collect.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
 			name, report, _ := strings.Cut(entry, "=")
 			return decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {labels: {tekton.dev/pipelineTask: %s, tekton.dev/memberOf: %[1]s}},
 				status: {annotations: {%s: %q}}}`, name, crds.StatusEdits, report))

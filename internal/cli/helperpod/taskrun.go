@@ -12,15 +12,15 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
-	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
 )
 
 const (
 	helperStep = "copy"
 	// Timeout is the timeout of the helper TaskRun, which copies files. It also ends a helper that the CLI failed to delete.
-	Timeout = pure.TransferTimeout
+	Timeout = timing.TransferTimeout
 )
 
 // An identity holds the settings that the helper TaskRun copies from a step. They determine the pod's Unix user and node, and whether the pod is admitted.

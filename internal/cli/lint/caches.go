@@ -143,7 +143,7 @@ func (a cacheAnnotation) checkPipeline(s cacheScope, spec *crds.PipelineSpec, at
 }
 
 func (a cacheAnnotation) checkTaskNames(tasks []cacheTask) {
-	names := pure.Map(tasks, func(t cacheTask) string { return t.name })
+	names := collect.Map(tasks, func(t cacheTask) string { return t.name })
 	if slices.Contains(names, "") { // a nested pipeline is not in the files
 		return
 	}

@@ -74,8 +74,8 @@ func nearest(referrer *Object, candidates []*Object) []*Object {
 	found := slices.DeleteFunc(slices.Clone(candidates), func(o *Object) bool {
 		return o.Namespace != referrer.Namespace && o.Namespace != "" && referrer.Namespace != ""
 	})
-	found = pure.Prefer(found, func(o *Object) bool { return o.document.file == from })
-	found = pure.Prefer(found, func(o *Object) bool { return o.Namespace == referrer.Namespace })
+	found = collect.Prefer(found, func(o *Object) bool { return o.document.file == from })
+	found = collect.Prefer(found, func(o *Object) bool { return o.Namespace == referrer.Namespace })
 	// Search the referrer's directory, then its subdirectories, then likewise for each parent.
 	for depth := len(from.directories); depth >= 0; depth-- {
 		below := func(o *Object) bool {
@@ -83,7 +83,7 @@ func nearest(referrer *Object, candidates []*Object) []*Object {
 			return len(path) >= depth && slices.Equal(path[:depth], from.directories[:depth])
 		}
 		if slices.ContainsFunc(found, below) {
-			return pure.Prefer(pure.Prefer(found, below), func(o *Object) bool { return len(o.document.file.directories) == depth })
+			return collect.Prefer(collect.Prefer(found, below), func(o *Object) bool { return len(o.document.file.directories) == depth })
 		}
 	}
 	return nil
@@ -94,7 +94,7 @@ func nearest(referrer *Object, candidates []*Object) []*Object {
 func likeliest(candidates []*Object) *Object {
 	depth := func(o *Object) int { return len(o.document.file.directories) }
 	least := depth(slices.MinFunc(candidates, func(a, b *Object) int { return depth(a) - depth(b) }))
-	found := pure.Prefer(candidates, func(o *Object) bool { return depth(o) == least })
+	found := collect.Prefer(candidates, func(o *Object) bool { return depth(o) == least })
 	if !slices.ContainsFunc(found, func(o *Object) bool { return o.version == nil }) {
 		latest := found[0].version
 		for _, o := range found {
@@ -102,7 +102,7 @@ func likeliest(candidates []*Object) *Object {
 				latest = o.version
 			}
 		}
-		found = pure.Prefer(found, func(o *Object) bool { return o.version.EqualTo(latest) })
+		found = collect.Prefer(found, func(o *Object) bool { return o.version.EqualTo(latest) })
 	}
 	if found = collapseCopies(found); len(found) > 1 {
 		return nil
@@ -113,7 +113,7 @@ func likeliest(candidates []*Object) *Object {
 // collapseCopies removes the objects that are identical to the first.
 func collapseCopies(objects []*Object) []*Object {
 	first := objects[0]
-	return pure.Prefer(objects, func(o *Object) bool { return o == first || o.digest != first.digest })
+	return collect.Prefer(objects, func(o *Object) bool { return o == first || o.digest != first.digest })
 }
 
 // directoriesOf splits the path of a file's directory.

@@ -71,9 +71,9 @@ func isAboutUnknownKey(message string) bool {
 
 // ParseRules parses the values of --disable.
 func ParseRules(names []string) (map[Rule]bool, error) {
-	known := pure.Map(allRules(), func(rule Rule) string { return string(rule) })
+	known := collect.Map(allRules(), func(rule Rule) string { return string(rule) })
 	rules := map[Rule]bool{}
-	for _, name := range pure.Map(names, strings.TrimSpace) {
+	for _, name := range collect.Map(names, strings.TrimSpace) {
 		if !slices.Contains(known, name) {
 			return nil, fmt.Errorf("--disable: unknown rule %q: %s", name, suggest(name, known, "use one of "+strings.Join(known, ", ")))
 		}

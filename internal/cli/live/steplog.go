@@ -56,7 +56,7 @@ func (s *stepLog) Line(text string) {
 func (s *stepLog) lastLines(colour bool) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return pure.Map(s.last, func(line string) string { return terminal.LogLine(line, colour) })
+	return collect.Map(s.last, func(line string) string { return terminal.LogLine(line, colour) })
 }
 
 // Close prints the whole log of a failed step, and otherwise its last lines.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/types"
@@ -111,7 +110,7 @@ func failedTaskRun(key types.NamespacedName, run *crds.TaskRun, label string) fa
 	f := failedRun{key: key, condition: run.Succeeded(), task: run, label: label}
 	ignored := f.condition.Reason == string(crds.TaskRunReasonFailureIgnored)
 	// A pipeline's timeout also cancels its tasks, but then they are what the user is looking for.
-	timedOut := strings.HasSuffix(string(run.Spec.StatusMessage), "has timed out.")
+	timedOut := crds.CancelledByTimeout(run.Spec.StatusMessage)
 	f.cancelled = !timedOut && (f.condition.Reason == string(crds.TaskRunReasonCancelled) || ignored && run.IsCancelled())
 	f.isCause = !f.cancelled && !ignored
 	return f
@@ -140,7 +139,7 @@ func (p *logPrinter) printFailedRun(ctx context.Context, f failedRun) {
 func failedStepContainer(run *crds.TaskRun) string {
 	for _, step := range run.Status.Steps {
 		exit := step.Terminated
-		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (exit == nil || exit.ExitCode != 0 || exit.Reason == "OOMKilled") {
+		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (exit == nil || crds.StepFailed(exit)) {
 			return step.Container
 		}
 	}

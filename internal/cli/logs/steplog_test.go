@@ -23,13 +23,13 @@ func TestOnlyTheStepThatFailedAnAttemptCountsAsFailed(t *testing.T) {
 		return `conditions: [{type: Succeeded, status: "False", reason: ` + reason + `}], `
 	}
 	for run, want := range map[string]string{
-		`{status: {` + running + `}}`:                                                                      "",
-		`{status: {` + exited + `}}`:                                                                       "a",
-		`{status: {` + ended("TaskRunTimeout") + running + `}}`:                                            "a",
-		`{status: {` + ended("TaskRunCancelled") + exited + `}}`:                                           "",
-		`{status: {retriesStatus: [{` + ended("Failed") + exited + `}]}}`:                                  "a",
-		`{status: {steps: [{container: a, terminated: {}}, {container: b}]}}`:                              "",
-		`{spec: {statusMessage: It has timed out.}, status: {` + ended("TaskRunCancelled") + exited + `}}`: "a",
+		`{status: {` + running + `}}`:                                         "",
+		`{status: {` + exited + `}}`:                                          "a",
+		`{status: {` + ended("TaskRunTimeout") + running + `}}`:               "a",
+		`{status: {` + ended("TaskRunCancelled") + exited + `}}`:              "",
+		`{status: {retriesStatus: [{` + ended("Failed") + exited + `}]}}`:     "a",
+		`{status: {steps: [{container: a, terminated: {}}, {container: b}]}}`: "",
+		`{spec: {statusMessage: Cancelled as the PipelineRun it belongs to has timed out.}, status: {` + ended("TaskRunCancelled") + exited + `}}`: "a",
 	} {
 		var decoded crds.TaskRun
 		if err := yaml.Unmarshal([]byte(run), &decoded); err != nil {

@@ -35,7 +35,7 @@ func CheckTasks(run metav1.Object, names []string) error {
 	if spec == nil {
 		return nil
 	}
-	known := pure.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
+	known := collect.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
 	for _, name := range names {
 		if !slices.Contains(known, name) {
 			return UnknownTaskError(fmt.Sprintf("--task %s: the run has no such task; use one of %s", name, strings.Join(known, ", ")))

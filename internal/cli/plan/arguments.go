@@ -79,7 +79,7 @@ func (e *embedder) checkRequired(d declarations, params crds.Params, bindings []
 		}
 	}
 	for _, w := range d.workspaces {
-		if !w.Optional && !slices.Contains(pure.Map(bindings, bindingName), w.Name) {
+		if !w.Optional && !slices.Contains(collect.Map(bindings, bindingName), w.Name) {
 			errs = append(errs, fmt.Errorf("%s requires the workspace %q; pass -w %s=SOURCE, where SOURCE is %s", d.owner, w.Name, w.Name, WorkspaceSources))
 		}
 	}
@@ -99,7 +99,7 @@ func (d declarations) parseParam(specs crds.ParamSpecs, name, text string) (crds
 	} else if spec = findParam(specs, object); spec != nil && defaulting.ParamType(*spec) == crds.ParamTypeObject {
 		value = crds.NewObject(map[string]string{key: text})
 	} else {
-		return crds.Param{}, d.unknown("param", pure.Map(specs, func(s crds.ParamSpec) string { return s.Name }))
+		return crds.Param{}, d.unknown("param", collect.Map(specs, func(s crds.ParamSpec) string { return s.Name }))
 	}
 	for _, key := range slices.Sorted(maps.Keys(value.ObjectVal)) {
 		if _, ok := spec.Properties[key]; !ok && spec.Properties != nil {
@@ -137,7 +137,7 @@ func parseValue(spec crds.ParamSpec, text string) (crds.ParamValue, error) {
 }
 
 func (d declarations) bindWorkspaces(bindings *[]crds.WorkspaceBinding, assignments []string) error {
-	known := slices.Concat(pure.Map(d.workspaces, workspaceName), pure.Map(*bindings, bindingName))
+	known := slices.Concat(collect.Map(d.workspaces, workspaceName), collect.Map(*bindings, bindingName))
 	seen := map[string]bool{}
 	for _, assignment := range assignments {
 		name, source, _ := strings.Cut(assignment, "=")

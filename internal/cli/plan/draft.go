@@ -44,7 +44,7 @@ func (p *planner) draft(target *lint.Object) error {
 	if err := declared.bindParams(params, p.args.Params); err != nil {
 		return err
 	}
-	for _, name := range slices.Concat(pure.Map(declared.workspaces, workspaceName), pure.Map(p.bindings, bindingName)) {
+	for _, name := range slices.Concat(collect.Map(declared.workspaces, workspaceName), collect.Map(p.bindings, bindingName)) {
 		appendOnce(&p.workspaces, name)
 		mounts[name] = mount{upload: name}
 	}

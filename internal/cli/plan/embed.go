@@ -72,7 +72,7 @@ func (e *embedder) find(referrer *lint.Object, kind, name string, remote crds.Re
 			need.Task = e.task
 			e.plan.unresolved = append(e.plan.unresolved, need)
 		}
-		values := pure.Map(remote.Params, func(p crds.Param) string { return p.Name + "=" + p.Value.StringVal })
+		values := collect.Map(remote.Params, func(p crds.Param) string { return p.Name + "=" + p.Value.StringVal })
 		appendOnce(&e.plan.External, fmt.Sprintf("%s from the %s resolver (%s)", kind, cmp.Or(remote.Resolver, "default"), strings.Join(values, " ")))
 		return nil, nil //nolint:nilnil // an external definition is not an error
 	}
@@ -249,7 +249,7 @@ func (e *embedder) rewritePodTemplate(local *lint.Object, t *crds.PipelineTask, 
 // isolateUndeclaredWorkspaces makes an embedded Task behave like a referenced Task for workspaces that it does not declare.
 // Binding such a workspace is an error, and its $(workspaces...) variables stay plain text.
 func (e *embedder) isolateUndeclaredWorkspaces(local *lint.Object, t *crds.PipelineTask, s scope) error {
-	declared := pure.Map(t.TaskSpec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
+	declared := collect.Map(t.TaskSpec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {
 		if !slices.Contains(declared, w.Name) && s.bound[cmp.Or(w.Workspace, w.Name)] {
 			return fmt.Errorf("%s has no workspace %q; remove the binding, or declare it there", definitions.Describe(local), w.Name)

@@ -150,7 +150,7 @@ func (t *sourceTask) scripts() (all []*script) {
 		case step.Script != "":
 			s.read(text(step.Script))
 		default:
-			s.command(pure.Map(words, text))
+			s.command(collect.Map(words, text))
 		}
 		if runs && len(s.clones) == 0 && t.actions[actionKey{step.Name, step.Image}] != "" {
 			s.suspected = append(s.suspected, unknownDir)
@@ -219,7 +219,7 @@ func (t *sourceTask) commitDirs(workspace string) (dirs []string) {
 		}
 	}
 	for _, s := range t.scripts() {
-		for _, name := range append(s.suspected, pure.Map(s.clones, func(c gitClone) string { return c.dir })...) {
+		for _, name := range append(s.suspected, collect.Map(s.clones, func(c gitClone) string { return c.dir })...) {
 			if in, dir := t.locate(name); in == workspace {
 				dirs = append(dirs, dir)
 			} else if strings.HasPrefix(name, "$") && !strings.HasPrefix(strings.TrimLeft(name, "${"), "HOME") {
@@ -258,7 +258,7 @@ func jsonOf(part any) string {
 
 // referenceNames returns the possible names of a referenced Task or StepAction: the values of the resolver's params, and the ref's own name.
 func referenceNames(name string, remote crds.ResolverRef) []string {
-	return append(pure.Map(remote.Params, func(p crds.Param) string { return p.Value.StringVal }), name)
+	return append(collect.Map(remote.Params, func(p crds.Param) string { return p.Value.StringVal }), name)
 }
 
 // contains reports whether the path inner equals the path outer or is below it. Both paths must be clean.

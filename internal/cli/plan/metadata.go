@@ -11,8 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
-	"millrace/internal/engine/coschedule"
-	"millrace/internal/engine/features/concurrency"
+	"millrace/internal/engine/placement"
 	"millrace/internal/origin"
 )
 
@@ -25,9 +24,9 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 	if definitions.IsExported(written) {
 		name = cmp.Or(written.GenerateName, name)
 		labels, annotations = crds.CopyRunMetadata(written)
-		concurrency.Strip(labels, annotations)
+		crds.StripGroupMembership(labels, annotations)
 		// Drop tekton.dev/pipeline and tekton.dev/task if they were derived from the exported run's name or its parent. The controller sets them again.
-		isChild := labels["tekton.dev/pipelineRun"] != ""
+		isChild := labels[crds.LabelPipelineRun] != ""
 		maps.DeleteFunc(labels, func(key, value string) bool {
 			return key == crds.LabelPipeline && isChild || (key == crds.LabelPipeline || key == crds.LabelTask) && value == written.Name
 		})
@@ -52,8 +51,8 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 // parentKeys returns the labels and annotations that tie a child run to its PipelineRun.
 func parentKeys() []string {
 	return []string{
-		"tekton.dev/pipelineRun", "tekton.dev/pipelineRunUID", "tekton.dev/pipelineTask", "tekton.dev/memberOf",
-		"pipeline.tekton.dev/pipeline-task-on-error", coschedule.AnnotationAssistant,
+		crds.LabelPipelineRun, crds.LabelPipelineRunUID, crds.LabelPipelineTask, crds.LabelMemberOf,
+		"pipeline.tekton.dev/pipeline-task-on-error", placement.AnnotationAssistant,
 		crds.LabelCoschedule, crds.AnnotationPipelineClaims, crds.AnnotationLegacyParams, crds.AnnotationSeveralPVCs,
 	}
 }

@@ -82,7 +82,7 @@ func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments)
 	if spec == nil {
 		return fmt.Errorf("%s: the files do not define the Pipeline of %s; add the definition with -f", flag, definitions.Describe(owner))
 	}
-	known := pure.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
+	known := collect.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
 	for _, name := range slices.Concat(args.Skip, args.Only) {
 		if !slices.Contains(known, name) {
 			if s := args.substitution; s != nil {

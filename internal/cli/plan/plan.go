@@ -130,7 +130,7 @@ func New(in Input) (*Plan, error) {
 
 func newEmbedder(in *Input) *embedder {
 	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
-	p.inputs, p.Files = in.Definitions, pure.Map(in.Definitions.Objects, (*lint.Object).File)
+	p.inputs, p.Files = in.Definitions, collect.Map(in.Definitions.Objects, (*lint.Object).File)
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
 }
 

@@ -40,7 +40,7 @@ func (p *Plan) enclosingMounts(written []crds.WorkspaceBinding) map[string]mount
 		enclosing := slices.DeleteFunc(slices.Clone(written), func(b crds.WorkspaceBinding) bool {
 			return !encloses(b, inner) || p.args.binds(b.Name) && !isUploaded(b)
 		})
-		outer := slices.MinFunc(pure.Prefer(enclosing, isUploaded), func(a, b crds.WorkspaceBinding) int { return len(a.SubPath) - len(b.SubPath) })
+		outer := slices.MinFunc(collect.Prefer(enclosing, isUploaded), func(a, b crds.WorkspaceBinding) int { return len(a.SubPath) - len(b.SubPath) })
 		below := strings.TrimPrefix(path.Join("/", inner.SubPath), path.Join("/", outer.SubPath))
 		mounts[inner.Name] = mount{outer.Name, strings.TrimPrefix(below, "/")}
 	}

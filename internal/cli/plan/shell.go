@@ -84,7 +84,7 @@ func (s *script) walk(source string, top syntax.Node) {
 			for _, assignment := range node.Assigns {
 				s.walk(source, assignment)
 			}
-			s.command(pure.Map(node.Args, func(word *syntax.Word) string { return s.expand(source, word.Parts) }))
+			s.command(collect.Map(node.Args, func(word *syntax.Word) string { return s.expand(source, word.Parts) }))
 		case *syntax.Assign:
 			if node.Name == nil || node.Value == nil {
 				return true
@@ -108,7 +108,7 @@ func (s *script) subshell(source string, statements []*syntax.Stmt) {
 
 // expand returns the value of a word, and interprets the commands in it. What is unknown stays as written.
 func (s *script) expand(source string, parts []syntax.WordPart) string {
-	return strings.Join(pure.Map(parts, func(part syntax.WordPart) string {
+	return strings.Join(collect.Map(parts, func(part syntax.WordPart) string {
 		end := min(int(part.End().Offset()), len(source))
 		written := source[min(int(part.Pos().Offset()), end):end]
 		switch part := part.(type) {
@@ -184,7 +184,7 @@ func (s *script) command(words []string) {
 	case name == "cd" || name == "pushd":
 		s.dir = s.resolve(cmp.Or(strings.Join(operands, " "), "~"))
 	case name == "rm":
-		s.deleted = append(s.deleted, pure.Map(operands, s.resolve)...)
+		s.deleted = append(s.deleted, collect.Map(operands, s.resolve)...)
 	case name == "find" && len(operands) > 0 && (slices.Contains(args, "-delete") || slices.Contains(args, "rm")):
 		s.deleted = append(s.deleted, s.resolve(operands[0]))
 	case name == "cp" || name == "mv":
@@ -212,7 +212,7 @@ func (s *script) unknownCommand(line string) {
 	}
 	wrapped := script{dir: s.dir}
 	wrapped.git(words[i+1:])
-	s.suspected = slices.Concat(s.suspected, wrapped.suspected, pure.Map(wrapped.clones, func(c gitClone) string { return c.dir }))
+	s.suspected = slices.Concat(s.suspected, wrapped.suspected, collect.Map(wrapped.clones, func(c gitClone) string { return c.dir }))
 	s.readsCommit = cmp.Or(s.readsCommit, wrapped.readsCommit)
 }
 

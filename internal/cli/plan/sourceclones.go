@@ -44,7 +44,7 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		return p.namedClones()
 	}
 	var own, unknown, repeats []fetch
-	for _, f := range pure.Prefer(p.fetches, func(f fetch) bool { return !f.task.pushes() }) { // a task that pushes needs a real clone
+	for _, f := range collect.Prefer(p.fetches, func(f fetch) bool { return !f.task.pushes() }) { // a task that pushes needs a real clone
 		if isOwn, known := p.isOwn(f.url); isOwn {
 			own = append(own, f)
 		} else if clonedURL.MatchString(f.url) {
@@ -54,11 +54,11 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		}
 	}
 	if len(own) == 0 {
-		own = pure.Prefer(unknown, func(f fetch) bool { return !otherRepository.MatchString(f.url + f.name() + f.workspace) })
-		own = pure.Prefer(own, func(f fetch) bool { return f.workspace != "" && !f.doesMore })
+		own = collect.Prefer(unknown, func(f fetch) bool { return !otherRepository.MatchString(f.url + f.name() + f.workspace) })
+		own = collect.Prefer(own, func(f fetch) bool { return f.workspace != "" && !f.doesMore })
 		if slices.ContainsFunc(own, func(f fetch) bool { return f.url != own[0].url }) {
 			return nil, fmt.Errorf("cannot tell which of %s clones this repository; name it with --clone-task, as in --clone-task %s",
-				pure.List(pure.Map(own, fetch.String)), own[0].name())
+				collect.List(collect.Map(own, fetch.String)), own[0].name())
 		} else if len(own) > 0 {
 			own = slices.DeleteFunc(unknown, func(f fetch) bool { return f.url != own[0].url })
 		}
@@ -67,7 +67,7 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		return nil, nil
 	}
 	// A clone of another revision, such as the target branch of a pull request, stays.
-	revision := pure.Prefer(own, func(f fetch) bool { return f.revision == p.facts.commit })[0].revision
+	revision := collect.Prefer(own, func(f fetch) bool { return f.revision == p.facts.commit })[0].revision
 	own = slices.DeleteFunc(own, func(f fetch) bool {
 		return f.revision != revision && f.revision != "" && revision != "" && f.workspace != ""
 	})

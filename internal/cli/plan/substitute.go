@@ -265,7 +265,7 @@ func (p *Plan) summarize(target *lint.Object, fromCheckout []string) []string {
 	first := fmt.Sprintf("Running %s from %s", definitions.Describe(target), cmp.Or(target.File(), "stdin"))
 	switch {
 	case len(p.Uploads) > 0:
-		first += " on your files (-w " + strings.Join(pure.Map(p.Uploads, worktree.Source.String), " -w ") + ")"
+		first += " on your files (-w " + strings.Join(collect.Map(p.Uploads, worktree.Source.String), " -w ") + ")"
 	case p.args.substitution == nil:
 		first += " as written, without your files"
 	case len(s.tasksLeftOut)+len(s.steps) > 0:
@@ -273,7 +273,7 @@ func (p *Plan) summarize(target *lint.Object, fromCheckout []string) []string {
 	default:
 		first += "; found no workspace for your files, so none are uploaded"
 	}
-	leftOut := pure.Map(slices.Sorted(maps.Keys(s.tasksLeftOut)), func(task string) string { return fmt.Sprintf("task %q", task) })
+	leftOut := collect.Map(slices.Sorted(maps.Keys(s.tasksLeftOut)), func(task string) string { return fmt.Sprintf("task %q", task) })
 	for _, task := range slices.Sorted(maps.Keys(s.steps)) {
 		for _, step := range s.stepNames[task] {
 			appendOnce(&leftOut, fmt.Sprintf("step %q", path.Join(task, step)))
@@ -292,10 +292,10 @@ func (p *Plan) summarize(target *lint.Object, fromCheckout []string) []string {
 		second = append(second, strings.Join(values, " "))
 	}
 	if len(s.clusterTasks) > 0 {
-		second = append(second, "the kind Task for the ClusterTask "+pure.List(s.clusterTasks))
+		second = append(second, "the kind Task for the ClusterTask "+collect.List(s.clusterTasks))
 	}
 	if len(s.dropped) > 0 {
-		second = append(second, "nothing for "+pure.List(s.dropped))
+		second = append(second, "nothing for "+collect.List(s.dropped))
 	}
 	if len(second) == 0 {
 		return []string{first}

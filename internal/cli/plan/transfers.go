@@ -28,7 +28,7 @@ func (o Output) String() string { return o.Workspace + ":" + o.Path }
 
 // Uploaded returns the names of the workspaces in p.Uploads.
 func (p *Plan) Uploaded() []string {
-	return pure.Map(p.Uploads, func(s worktree.Source) string { return s.Workspace })
+	return collect.Map(p.Uploads, func(s worktree.Source) string { return s.Workspace })
 }
 
 // Downloads reports whether an output is in the volume of a workspace.
@@ -62,7 +62,7 @@ func (p *Plan) withUploadsAsPVCs() Arguments {
 // addTransfers adds the annotations for uploads and --debug to run, and checks that its workspace bindings allow the uploads and downloads.
 // The argument written is the original object from the user's YAML file.
 func (p *Plan) addTransfers(written metav1.Object) error {
-	run, annotations := p.Run, pure.Merged(p.Run.GetAnnotations(), nil)
+	run, annotations := p.Run, collect.Merged(p.Run.GetAnnotations(), nil)
 	delete(annotations, crds.AnnotationDebug) // a run that was exported from a cluster may have these annotations
 	delete(annotations, crds.AnnotationEdits)
 	if !keepsInputs(run) {

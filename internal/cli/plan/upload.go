@@ -68,7 +68,7 @@ func (p *planner) uploadWithoutClone() error {
 		return nil
 	}
 	candidates := slices.DeleteFunc(slices.Clone(p.workspaces), func(name string) bool { return !p.mayHoldSource(name) })
-	candidates = pure.Prefer(candidates, sourceWorkspace.MatchString)
+	candidates = collect.Prefer(candidates, sourceWorkspace.MatchString)
 	for _, f := range p.fetches {
 		if p.runs(f.task) && (len(candidates) == 0 || slices.Contains(candidates, f.workspace) && !dependencyDir.MatchString("/"+f.dir)) {
 			err := fmt.Errorf("%s clones %s, which is not a remote of this repository; pass --clone-task %s to replace it with your files, or %s",
@@ -97,7 +97,7 @@ func (p *planner) uploadWithoutClone() error {
 	case len(candidates) == 1:
 		return p.upload(fetch{workspace: candidates[0], dir: "."})
 	default:
-		return fmt.Errorf("cannot tell which of the workspaces %s takes your files; name it, as in -w %s=%s", pure.List(candidates), candidates[0], p.root)
+		return fmt.Errorf("cannot tell which of the workspaces %s takes your files; name it, as in -w %s=%s", collect.List(candidates), candidates[0], p.root)
 	}
 }
 

@@ -67,10 +67,10 @@ func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, b
 			used = append(used, referenced.Objects...)
 		}
 		return lookedUp || slices.ContainsFunc(used, func(o *lint.Object) bool { // the command may have read the file through a pipe or a symlink
-			return o.Kind == after.Kind && o.Name == after.Name && (inFile(o) || pure.Same(o.Typed, after.Typed))
+			return o.Kind == after.Kind && o.Name == after.Name && (inFile(o) || collect.Same(o.Typed, after.Typed))
 		})
 	}
-	if before == nil && !isUsed(Arguments{}) || before != nil && pure.Same(before.Typed, after.Typed) {
+	if before == nil && !isUsed(Arguments{}) || before != nil && collect.Same(before.Typed, after.Typed) {
 		return nil
 	}
 	args, isNew := p.args, before == nil
@@ -79,7 +79,7 @@ func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, b
 	}
 	for _, run := range runs {
 		if run, ok := run.(*crds.PipelineRun); ok && !run.IsFailed() {
-			args.skipped = append(args.skipped, pure.Map(run.Status.SkippedTasks, func(t crds.SkippedTask) string { return t.Name })...)
+			args.skipped = append(args.skipped, collect.Map(run.Status.SkippedTasks, func(t crds.SkippedTask) string { return t.Name })...)
 		}
 	}
 	if !isUsed(args) {
@@ -174,7 +174,7 @@ func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, 
 		case len(users) == 0:
 			warnings = append(warnings, unused)
 		case len(unmounted) > 0:
-			warnings = append(warnings, fmt.Sprintf("no task's subPath has your changes to %s", pure.List(unmounted)))
+			warnings = append(warnings, fmt.Sprintf("no task's subPath has your changes to %s", collect.List(unmounted)))
 		}
 		if !p.args.AllowClone {
 			warnings = slices.Concat(warnings, p.checkClones(users, upload, true), commitReaders(users))
@@ -280,7 +280,7 @@ func (e *embedder) noteRivals(used *lint.Object) {
 	e.rivalsNoted[used] = true
 	if rivals := e.Definitions.Rivals(used); len(rivals) > 0 {
 		e.plan.doubts = append(e.plan.doubts, fmt.Sprintf("%s is defined in %s, which the run uses, and differently in %s; remove one, or leave it out of -f",
-			definitions.Describe(used), used.Position(), pure.List(pure.Map(rivals, (*lint.Object).Position))))
+			definitions.Describe(used), used.Position(), collect.List(collect.Map(rivals, (*lint.Object).Position))))
 	}
 }
 
@@ -302,7 +302,7 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	unused := slices.DeleteFunc(slices.Clone(e.Definitions.Objects), func(o *lint.Object) bool { return o.Name == "" || !copies[nameRef{o.Kind, o.Name}] })
 	if len(unused) > 0 {
 		e.plan.doubts = append(e.plan.doubts, fmt.Sprintf("the run in %s has its own copy of the definitions in %s, so your edits there do not apply; "+
-			"leave that run out of -f, or name the definition to run", target.Position(), pure.List(pure.Map(unused, (*lint.Object).Position))))
+			"leave that run out of -f, or name the definition to run", target.Position(), collect.List(collect.Map(unused, (*lint.Object).Position))))
 	}
 }
 
@@ -311,7 +311,7 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 func (e *embedder) noteEarlierUpload(written, bound []crds.WorkspaceBinding) {
 	uploaded := strings.Split(e.plan.Run.GetAnnotations()[crds.AnnotationLocalSource], ",")
 	for _, b := range bound {
-		if slices.Contains(uploaded, b.Name) && slices.ContainsFunc(written, func(w crds.WorkspaceBinding) bool { return pure.Same(w, b) }) {
+		if slices.Contains(uploaded, b.Name) && slices.ContainsFunc(written, func(w crds.WorkspaceBinding) bool { return collect.Same(w, b) }) {
 			e.plan.earlierUploads = append(e.plan.earlierUploads, b.Name)
 		}
 	}

@@ -273,7 +273,7 @@ func TestWorkingTreeDecisions(t *testing.T) {
 func TestWorkingTreeSuppliesTheClonesResults(t *testing.T) {
 	commit := enterRepository(t)
 	files := func(results ...string) string {
-		uses := strings.Join(pure.Map(results, func(r string) string { return "$(tasks.fetch.results." + r + ")" }), " ")
+		uses := strings.Join(collect.Map(results, func(r string) string { return "$(tasks.fetch.results." + r + ")" }), " ")
 		return withSpec("Pipeline", "p", `params: [{name: url}], workspaces: [{name: ws}], results: [{name: c, value: $(tasks.fetch.results.commit)}],
 			tasks: [`+catalog+`, {name: test, taskRef: {name: make}, workspaces: [{name: ws}], params: [{name: a, value: "`+uses+`"}]}],
 			finally: [{name: report, taskRef: {name: report}, params: [{name: a, value: $(tasks.fetch.status)}]}]`)

@@ -149,7 +149,7 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 
 func (c *checker) checkResolver(subject findingSubject, ref map[string]any) {
 	resolver, _ := ref["resolver"].(string)
-	if resolver == "" || resolver == resolution.ClusterResolver || slices.Contains(c.Resolvers, resolver) {
+	if resolver == "" || resolver == crds.ResolverCluster || slices.Contains(c.Resolvers, resolver) {
 		return
 	}
 	if !resolution.IsRemote(resolver) {

@@ -142,7 +142,7 @@ func (r *Report) Print(out io.Writer) error {
 		p.linef("%s  %s", strings.ToUpper(string(f.Severity)), f.Problem)
 		switch {
 		case len(f.BlocksTrialIn) > 0:
-			p.linef(" blocks  %s, and step 1 in %s", f.impact.blocks, pure.List(f.BlocksTrialIn))
+			p.linef(" blocks  %s, and step 1 in %s", f.impact.blocks, collect.List(f.BlocksTrialIn))
 		case len(f.Blocks) > 0:
 			p.linef(" blocks  %s", f.impact.blocks)
 		case f.Severity == Warning && f.impact.warns != allSteps:

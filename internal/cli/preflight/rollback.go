@@ -149,9 +149,9 @@ func (r *rollbackRun) annotationKeys() []string {
 
 func (r *rollbackRun) reusesFailure() bool {
 	// The plan lists the child runs that a rerun reuses. An unreadable plan fails the run in every release, so that error does not block a rollback.
-	plan, _ := rerun.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}})
+	plan, _ := rerunplan.Stored(&crds.PipelineRun{Status: crds.PipelineRunStatus{Annotations: r.Status.Annotations}})
 	for _, children := range plan.Reused {
-		if slices.ContainsFunc(children, func(c rerun.Child) bool { return c.Failed }) {
+		if slices.ContainsFunc(children, func(c rerunplan.Child) bool { return c.Failed }) {
 			return true
 		}
 	}

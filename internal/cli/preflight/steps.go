@@ -48,7 +48,7 @@ func (set stepSet) modes() []string {
 }
 
 func (set stepSet) String() string {
-	numbers := pure.Map(set.modes(), func(mode string) string { return strconv.Itoa(int(stepOf(mode))) })
+	numbers := collect.Map(set.modes(), func(mode string) string { return strconv.Itoa(int(stepOf(mode))) })
 	switch {
 	case set == allSteps:
 		return "every step"
@@ -100,7 +100,7 @@ func (s Step) status(current step) string {
 	case s.Blockers > 1:
 		parts = append(parts, fmt.Sprintf("blocked by %d problems", s.Blockers))
 	case len(s.BlockedNamespaces) > 0:
-		parts = append(parts, "possible, except in "+pure.List(s.BlockedNamespaces))
+		parts = append(parts, "possible, except in "+collect.List(s.BlockedNamespaces))
 	case len(parts) == 0:
 		parts = append(parts, "possible")
 	}

@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/variables"
 	"millrace/internal/rerunplan"
 )
@@ -24,8 +24,8 @@ func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []strin
 	switch {
 	case crds.StoredRegistryWorkspaces(source).Find(b.Name) != nil:
 	case b.VolumeClaimTemplate != nil:
-		name := cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], coschedule.ClaimName(source.UID, b))
-		return []string{name, coschedule.TektonClaimName(source.UID, b)}
+		name := cmp.Or(source.Status.Annotations[crds.StatusClaimOf+b.Name], placement.ClaimName(source.UID, b))
+		return []string{name, placement.TektonClaimName(source.UID, b)}
 	case b.PersistentVolumeClaim != nil:
 		v := variables.New()
 		v.SetParams(variables.Values(source.Status.PipelineSpec.Params, source.Spec.Params))
@@ -36,7 +36,7 @@ func possiblePVCNames(source *crds.PipelineRun, b crds.WorkspaceBinding) []strin
 	return nil
 }
 
-// findClaims returns the PVC of each workspace of source that has one, or a rerun.UnavailableError if one has been deleted.
+// findClaims returns the PVC of each workspace of source that has one, or a rerunplan.UnavailableError if one has been deleted.
 func (p *Preview) findClaims(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (map[string]*metav1.PartialObjectMetadata, error) {
 	claims := map[string]*metav1.PartialObjectMetadata{}
 	for _, b := range source.Spec.Workspaces {
@@ -53,7 +53,7 @@ func (p *Preview) findClaims(ctx context.Context, client *cluster.Client, source
 			return claim.DeletionTimestamp == nil
 		}
 		if len(names) > 0 && !slices.ContainsFunc(names, mayExist) {
-			return nil, rerun.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", names[0], b.Name) + rerun.RerunAll)
+			return nil, rerunplan.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", names[0], b.Name) + rerunplan.RerunAll)
 		}
 	}
 	return claims, nil

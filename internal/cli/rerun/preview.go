@@ -24,6 +24,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/objectstate"
 	"millrace/internal/rerunplan"
@@ -32,7 +33,7 @@ import (
 
 // A Preview lists the tasks that a rerun would reuse or run, with warnings for the user.
 type Preview struct {
-	Steps    []rerun.Step
+	Steps    []rerunplan.Step
 	Warnings []string
 	// Err is set if the rerun would fail to start, or if Steps could not be computed.
 	Err error
@@ -59,10 +60,10 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 	}
 	plan, verdict, err := p.decide(ctx, client, source)
 	switch {
-	case errors.As(err, new(rerun.UploadError)):
+	case errors.As(err, new(rerunplan.UploadError)):
 		p.Err = refusal(source, err)
 		return p
-	case errors.As(err, new(rerun.UnavailableError)):
+	case errors.As(err, new(rerunplan.UnavailableError)):
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)
 		return p
 	case err != nil:
@@ -82,29 +83,29 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 }
 
 // decide does what the controller will do, with the user's credentials.
-func (p *Preview) decide(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (plan rerun.Plan, verdict rerun.Verdict, err error) {
-	facts := rerun.Facts{Run: copyForRerun(source, true)}
-	facts.Child = rerun.ReadOnce(func(kind, name string) (*rerun.Record, error) { return getChild(ctx, client, kind, name) })
+func (p *Preview) decide(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (plan rerunplan.Plan, verdict rerunplan.Verdict, err error) {
+	facts := rerunplan.Facts{Run: copyForRerun(source, true)}
+	facts.Child = rerunplan.ReadOnce(func(kind, name string) (*rerunplan.Record, error) { return getChild(ctx, client, kind, name) })
 	warnAboutResolvers := sync.OnceFunc(func() { p.warnf("if a reused task's definition from a resolver has changed, every task runs again") })
 	facts.Version = func(kind, name string) (string, error) {
-		if _, ok := rerun.RemoteRef(name); ok {
+		if _, ok := rerunplan.RemoteRef(name); ok {
 			warnAboutResolvers()
-			return rerun.Unchecked, nil
+			return rerunplan.Unchecked, nil
 		}
 		state, err := objectstate.Read(ctx, client.API, source.Namespace, kind, name)
 		if apierrors.IsForbidden(err) {
 			if kind != mounted.Logins { // most ServiceAccounts have none
 				p.warnf("you may not get %s/%s; if it has changed, every task runs again", kind, name)
 			}
-			return rerun.Unchecked, nil
+			return rerunplan.Unchecked, nil
 		}
 		return state.Digest, err
 	}
-	if plan, err = rerun.Decide(source, facts.Child); err == nil {
+	if plan, err = rerunplan.Decide(source, facts.Child); err == nil {
 		facts.Claims, err = p.findClaims(ctx, client, source)
 	}
 	if err == nil {
-		verdict, err = rerun.Verify(source, plan, facts)
+		verdict, err = rerunplan.Verify(source, plan, facts)
 	}
 	return plan, verdict, err
 }
@@ -117,7 +118,7 @@ func (p *Preview) warnIfAlreadyRerun(ctx context.Context, client *cluster.Client
 			ChildReferences []struct{}        `json:"childReferences"`
 		} `json:"status"`
 	}
-	name, uid := rerun.Origin(source)
+	name, uid := runinfo.Origin(source)
 	err := cluster.Each(ctx, func() *rest.Request { return client.RunRequest(client.API.Get(), crds.KindPipelineRun) }, func(r *listed) {
 		if r.Metadata.Annotations[crds.AnnotationRerunOf] == source.Name && r.Status.Annotations[crds.StatusOrigin] == name+"/"+string(uid) &&
 			len(r.Status.ChildReferences) > 0 {
@@ -141,18 +142,18 @@ func (p *Preview) Confirm(ctx context.Context, client *cluster.Client, key types
 		if why := run.Status.Annotations[crds.StatusNotReused]; why != "" {
 			warnings = []string{"every task runs again: " + why}
 		}
-		return warnings != nil || rerun.IsRerun(run) || run.Succeeded().Reason != "", nil
+		return warnings != nil || rerunplan.IsRerun(run) || run.Succeeded().Reason != "", nil
 	})
 	return warnings
 }
 
 // Print writes the table of tasks to tableOut, and the warnings to warningsOut.
 func (p *Preview) Print(tableOut, warningsOut io.Writer) (err error) {
-	row := func(s rerun.Step) string {
+	row := func(s rerunplan.Step) string {
 		return fmt.Sprintf("%s\t%s\t%s", terminal.Plain(s.Task, ""), s.Action, terminal.Plain(s.Reason, ""))
 	}
 	if len(p.Steps) > 0 {
-		err = command.WriteColumns(tableOut, append([]string{"TASK\tACTION\tREASON"}, pure.Map(p.Steps, row)...))
+		err = command.WriteColumns(tableOut, append([]string{"TASK\tACTION\tREASON"}, collect.Map(p.Steps, row)...))
 	}
 	for _, warning := range p.Warnings {
 		_, failed := fmt.Fprintln(warningsOut, "Warning:", terminal.Plain(warning, ""))
@@ -163,9 +164,9 @@ func (p *Preview) Print(tableOut, warningsOut io.Writer) (err error) {
 
 // Announce prints the preview of a rerun that is about to be created. It prints Err as a warning,
 // because the controller makes the final decision and may have more permissions than the user.
-// It returns a rerun.UploadError instead, because the controller does not check a copy that runs every task.
+// It returns a rerunplan.UploadError instead, because the controller does not check a copy that runs every task.
 func (p *Preview) Announce(w io.Writer) error {
-	if errors.As(p.Err, new(rerun.UploadError)) {
+	if errors.As(p.Err, new(rerunplan.UploadError)) {
 		return p.Err
 	} else if p.Err != nil {
 		p.warnf("%v", p.Err)
@@ -195,7 +196,7 @@ func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipe
 		return
 	}
 	for _, t := range slices.Concat(spec.Tasks, spec.Finally) {
-		p.Steps = append(p.Steps, rerun.Step{Task: t.Name, Action: rerun.Run, Reason: reason})
+		p.Steps = append(p.Steps, rerunplan.Step{Task: t.Name, Action: rerunplan.Run, Reason: reason})
 	}
 }
 
@@ -209,7 +210,7 @@ func (p *Preview) warnIfPipelineChanged(ctx context.Context, client *cluster.Cli
 	if ref.Resolver != "" {
 		var err error
 		key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, "")
-		if ref.Resolver != resolution.ClusterResolver || err != nil || hasVariables(key.String()) {
+		if ref.Resolver != crds.ResolverCluster || err != nil || hasVariables(key.String()) {
 			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, warningSuffix)
 			return nil
 		}
@@ -233,15 +234,15 @@ func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) 
 	// A Pipeline that predates the run and was never edited is unchanged. Skip the comparison
 	// below: if Tekton or an older Millrace stored the run's spec, its variables were substituted
 	// differently, which would look like a change.
-	if pipeline.Generation == 1 && !rerun.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
+	if pipeline.Generation == 1 && !rerunplan.IsRerun(source) && pipeline.CreationTimestamp.Before(source.Status.StartTime) {
 		return false
 	}
 	defaulting.Defaults{}.PipelineSpec(&pipeline.Spec)
-	return !call.Same(pipeline.Spec.WithoutDescriptions(), source.Status.PipelineSpec.WithoutDescriptions()) && !pipelinerun.RanPipeline(source, pipeline)
+	return !collect.Same(pipeline.Spec.WithoutDescriptions(), source.Status.PipelineSpec.WithoutDescriptions()) && !pipelinerun.RanPipeline(source, pipeline)
 }
 
-// getChild is a rerun.Getter. For CustomRuns and PipelineRuns it copies only the names of results, because rerun.Decide does not need the values.
-func getChild(ctx context.Context, client *cluster.Client, kind, name string) (_ *rerun.Record, err error) {
+// getChild is a rerunplan.Getter. For CustomRuns and PipelineRuns it copies only the names of results, because rerunplan.Decide does not need the values.
+func getChild(ctx context.Context, client *cluster.Client, kind, name string) (_ *rerunplan.Record, err error) {
 	var run interface {
 		metav1.Object
 		Succeeded() crds.Condition
@@ -255,14 +256,14 @@ func getChild(ctx context.Context, client *cluster.Client, kind, name string) (_
 	if err != nil {
 		return nil, call.UnlessGone(err)
 	}
-	record := &rerun.Record{Object: run, Status: run.Succeeded().Status, Reason: run.Succeeded().Reason, Cancelled: run.IsCancelled()}
+	record := &rerunplan.Record{Object: run, Status: run.Succeeded().Status, Reason: run.Succeeded().Reason, Cancelled: run.IsCancelled()}
 	switch run := run.(type) {
 	case *crds.TaskRun:
 		record.Results = run.Status.Results
 	case *crds.PipelineRun:
-		record.Results = pure.Map(run.Status.Results, func(r crds.PipelineRunResult) crds.TaskRunResult { return crds.TaskRunResult{Name: r.Name} })
+		record.Results = collect.Map(run.Status.Results, func(r crds.PipelineRunResult) crds.TaskRunResult { return crds.TaskRunResult{Name: r.Name} })
 	case *crds.CustomRun:
-		record.Results = pure.Map(run.Status.Results, func(r crds.CustomRunResult) crds.TaskRunResult { return crds.TaskRunResult{Name: r.Name} })
+		record.Results = collect.Map(run.Status.Results, func(r crds.CustomRunResult) crds.TaskRunResult { return crds.TaskRunResult{Name: r.Name} })
 	}
 	return record, nil
 }

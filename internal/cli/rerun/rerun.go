@@ -18,7 +18,6 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/origin"
 	"millrace/internal/rerunplan"
 	"millrace/reconcile/call"
@@ -65,7 +64,7 @@ func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 	run.Spec.Status = ""
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
 	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // at most 63 characters with the random suffix
-	run.Labels, run.Annotations = rerun.CopyMetadata(source, concurrency.Strip)
+	run.Labels, run.Annotations = rerunplan.CopyMetadata(source)
 	if run.Annotations[crds.AnnotationReuseKey] != "" {
 		run.Annotations[crds.AnnotationReuseKey] = "" // only --failed decides what is reused; the empty value overrides the Pipeline's
 	}

@@ -48,12 +48,12 @@ func checkUpload(ctx context.Context, client *cluster.Client, source *crds.Pipel
 	return nil
 }
 
-// checkUploadUnchanged returns a rerun.UploadError if a run of every task would find what a failed task left in the uploaded files.
+// checkUploadUnchanged returns a rerunplan.UploadError if a run of every task would find what a failed task left in the uploaded files.
 func checkUploadUnchanged(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) error {
 	if !slices.ContainsFunc(uploadedWorkspaces(source), func(b crds.WorkspaceBinding) bool { return b.PersistentVolumeClaim != nil }) {
 		return nil
 	}
-	if _, _, err := new(Preview).decide(ctx, client, source); errors.As(err, new(rerun.UploadError)) {
+	if _, _, err := new(Preview).decide(ctx, client, source); errors.As(err, new(rerunplan.UploadError)) {
 		return refusal(source, err)
 	}
 	return nil

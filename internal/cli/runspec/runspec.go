@@ -15,9 +15,6 @@ import (
 	"millrace/internal/rerunplan"
 )
 
-// LabelPipelineTask is on every run that a PipelineRun created.
-const LabelPipelineTask = "tekton.dev/pipelineTask"
-
 // A Run is a *crds.PipelineRun or a *crds.TaskRun.
 type Run interface {
 	metav1.Object
@@ -67,13 +64,13 @@ func Binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
 
 // Workspaces returns the names of the workspaces that a run binds.
 func Workspaces(run metav1.Object) []string {
-	return pure.Map(Bindings(run), func(b crds.WorkspaceBinding) string { return b.Name })
+	return collect.Map(Bindings(run), func(b crds.WorkspaceBinding) string { return b.Name })
 }
 
 // IsRerun reports whether run reuses tasks of an earlier run. crds.AnnotationRerunOf alone does not show that, because a copy of a rerun has it too.
 func IsRerun(run metav1.Object) bool {
 	pipelineRun, ok := run.(*crds.PipelineRun)
-	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerun.Requested(pipelineRun)
+	return ok && run.GetAnnotations()[crds.AnnotationRerunOf] != "" && rerunplan.Requested(pipelineRun)
 }
 
 // Name returns a run's kind, namespace and name, for messages.

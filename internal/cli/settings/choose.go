@@ -39,7 +39,7 @@ func (s *Settings) chooseRun(ctx context.Context, streams command.Streams, typed
 	if all == nil {
 		return nil, err
 	}
-	return pure.Map(all, func(c definitions.Choice) string { return c.Name }), err
+	return collect.Map(all, func(c definitions.Choice) string { return c.Name }), err
 }
 
 // quoteFlags returns the flags that are set, quoted for a shell and without secrets. Each starts with a space.

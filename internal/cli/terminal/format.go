@@ -18,7 +18,7 @@ func Cell(text string) string {
 }
 
 // Summarize lists the first few names.
-func Summarize(names []string) string { return pure.List(pure.Map(names, Cell)) }
+func Summarize(names []string) string { return collect.List(collect.Map(names, Cell)) }
 
 // FileCount formats a number of files with their size.
 func FileCount(files int, bytes int64) string {

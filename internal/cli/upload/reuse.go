@@ -153,7 +153,7 @@ func (v *Volumes) unlessTaken(ctx context.Context, claim *metav1.PartialObjectMe
 	for attempt := 1; apierrors.IsConflict(err) && attempt < writeAttempts; attempt++ {
 		current, getErr := cluster.Get[metav1.PartialObjectMetadata](ctx, v.Client, cluster.ResourceClaims, claim.Name)
 		if getErr != nil || current.UID != claim.UID || !current.DeletionTimestamp.Equal(claim.DeletionTimestamp) ||
-			!maps.Equal(current.Labels, claim.Labels) || !pure.Same(current.OwnerReferences, claim.OwnerReferences) {
+			!maps.Equal(current.Labels, claim.Labels) || !collect.Same(current.OwnerReferences, claim.OwnerReferences) {
 			break
 		}
 		err = write(current.ResourceVersion)

@@ -52,7 +52,7 @@ type Volumes struct {
 
 // NewVolumes returns the Volumes for a plan.
 func NewVolumes(client *cluster.Client, p *plan.Plan) *Volumes {
-	sources := pure.Map(p.Uploads, func(s worktree.Source) source { return source{Source: s} })
+	sources := collect.Map(p.Uploads, func(s worktree.Source) source { return source{Source: s} })
 	return &Volumes{Client: client, plan: p, sources: sources}
 }
 
@@ -201,7 +201,7 @@ func (v *Volumes) quotaAdvice(ctx context.Context, run metav1.Object) string {
 	names := slices.Sorted(maps.Keys(holders))
 	return fmt.Sprintf("These runs hold PVCs: %s\nTo free a PVC, delete a run that you no longer need:\n  kubectl delete %s %s\n"+
 		"With the annotation %s: \"true\", a run deletes its PVCs when it completes.",
-		pure.List(names), names[0], v.ScopeFlags(), crds.AnnotationAutoCleanupPVC)
+		collect.List(names), names[0], v.ScopeFlags(), crds.AnnotationAutoCleanupPVC)
 }
 
 // Sweep deletes the expired PVCs that the upload has kept until now.

@@ -43,7 +43,7 @@ func Table(rows []Row) []string {
 	}
 	var out strings.Builder
 	_ = command.WriteColumns(&out, table) // a Builder never fails
-	return pure.Map(slices.Collect(strings.Lines(out.String())), func(line string) string { return strings.TrimRight(line, " \n") })
+	return collect.Map(slices.Collect(strings.Lines(out.String())), func(line string) string { return strings.TrimRight(line, " \n") })
 }
 
 func quantity(list corev1.ResourceList, name corev1.ResourceName) string {

@@ -50,7 +50,7 @@ func (s Source) changes(ctx context.Context, tree *uploads.Tree) []change {
 	}
 	listed, known := listChanges(ctx, s.Root, ".")
 	if !known {
-		listed = pure.Map(slices.Collect(maps.Keys(entries)), func(name string) change { return change{name: name, kind: untracked} })
+		listed = collect.Map(slices.Collect(maps.Keys(entries)), func(name string) change { return change{name: name, kind: untracked} })
 	}
 	for i, c := range listed {
 		listed[i].entry, listed[i].deleted = cmp.Or(entries[c.name], &uploads.Entry{Name: c.name}), c.deleted && entries[c.name] == nil
@@ -77,13 +77,13 @@ func (s Source) IsDefinition(name string) bool {
 
 // Changed returns the names of the user's changes in tree.
 func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
-	return pure.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
+	return collect.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
 }
 
 // NotCheckedOut returns the names of the files with staged or unpushed changes that the directory lacks although they are not deleted.
 func (s Source) NotCheckedOut(ctx context.Context) []string {
 	listed, _ := listChanges(ctx, s.Root, ".")
-	names := pure.Map(slices.DeleteFunc(listed, func(c change) bool { return !c.absent }), func(c change) string { return c.name })
+	names := collect.Map(slices.DeleteFunc(listed, func(c change) bool { return !c.absent }), func(c change) string { return c.name })
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/reconcile/call"
 )
 
@@ -88,9 +88,9 @@ func (a *Adopter) findOwned(ctx context.Context, o *object) error {
 func dependentsOf(resource string) (ownerLabel string, dependents []string) {
 	switch resource {
 	case crds.ResourcePipelineRuns:
-		return "tekton.dev/pipelineRun", []string{crds.ResourceTaskRuns, crds.ResourceCustomRuns, crds.ResourcePipelineRuns, pods, statefulSets}
+		return crds.LabelPipelineRun, []string{crds.ResourceTaskRuns, crds.ResourceCustomRuns, crds.ResourcePipelineRuns, pods, statefulSets}
 	case crds.ResourceTaskRuns:
-		return "tekton.dev/taskRun", []string{pods}
+		return crds.LabelTaskRun, []string{pods}
 	case statefulSets:
 		return "app.kubernetes.io/instance", []string{pods}
 	default:
@@ -103,7 +103,7 @@ func dependentsOf(resource string) (ownerLabel string, dependents []string) {
 func claimNames(run *object) (names []string) {
 	for _, b := range run.Spec.Workspaces {
 		if b.VolumeClaimTemplate != nil {
-			names = append(names, coschedule.TektonClaimName(run.UID, b), coschedule.TektonAssistantClaimName(run, b))
+			names = append(names, placement.TektonClaimName(run.UID, b), placement.TektonAssistantClaimName(run, b))
 		}
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return len(validation.IsDNS1123Subdomain(name)) > 0 })

@@ -16,7 +16,6 @@ import (
 
 const (
 	anonymousName       = "anonymous" // the label value for an unnamed Task or Pipeline
-	labelPipeline       = "tekton.dev/pipeline"
 	succeededReasonPath = "status.conditions[type=Succeeded].reason"
 )
 
@@ -49,7 +48,7 @@ func (in Runs) readLabelFields(key types.NamespacedName) (run runLabelFields) {
 
 func (run *runLabelFields) taskName() string {
 	if run.Spec.TaskSpec != nil {
-		return cmp.Or(run.Labels["tekton.dev/pipelineTask"], anonymousName)
+		return cmp.Or(run.Labels[crds.LabelPipelineTask], anonymousName)
 	}
 	return cmp.Or(run.Spec.TaskRef.Name, run.Labels[crds.LabelTask], anonymousName)
 }
@@ -58,7 +57,7 @@ func (run *runLabelFields) pipelineName() string {
 	if run.Spec.PipelineSpec != nil && run.GenerateName == "" {
 		return anonymousName
 	}
-	return cmp.Or(run.Spec.PipelineRef.Name, run.Labels[labelPipeline], anonymousName)
+	return cmp.Or(run.Spec.PipelineRef.Name, run.Labels[crds.LabelPipeline], anonymousName)
 }
 
 // unfinishedByReason groups the keys of unfinished runs by the reason of their Succeeded condition.

@@ -42,7 +42,7 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 				status: statusLabel(d.Status, d.Reason == string(crds.TaskRunReasonCancelled)), reason: d.Reason,
 			}
 			if d.PipelineRun != "" {
-				seconds, l.pipeline, l.pipelineRun = children, run.Labels[labelPipeline], d.PipelineRun
+				seconds, l.pipeline, l.pipelineRun = children, run.Labels[crds.LabelPipeline], d.PipelineRun
 				if l.pipeline == "" || l.pipeline == l.pipelineRun { // for an embedded Pipeline, the label holds the run's name
 					l.pipeline = anonymousName
 				}

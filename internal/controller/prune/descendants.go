@@ -102,7 +102,7 @@ func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, res
 	}
 	var list metav1.PartialObjectMetadataList
 	if len(validation.IsValidLabelValue(run.Name)) == 0 {
-		request := c.Client.RESTClient().Get().Resource(resource).Param("labelSelector", labelPipelineRun+"="+run.Name)
+		request := c.Client.RESTClient().Get().Resource(resource).Param("labelSelector", crds.LabelPipelineRun+"="+run.Name)
 		if err := read(request, "PartialObjectMetadataList", &list); err != nil {
 			return nil, err
 		}

@@ -355,7 +355,7 @@ func TestPrunerKeepsPipelineRunIfAChildTaskRunChangedSinceItWasCached(t *testing
 			Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}})
 		c.must(nil, err)
 		c.must(user.Create("taskruns", &crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}, ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ci", Name: "child", Labels: map[string]string{labelPipelineRun: "parent"},
+			Namespace: "ci", Name: "child", Labels: map[string]string{crds.LabelPipelineRun: "parent"},
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: "parent", UID: parent.GetUID()}},
 		}}))
 		c.finish("taskruns", "child")

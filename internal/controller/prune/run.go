@@ -8,8 +8,6 @@ import (
 	"millrace/wire"
 )
 
-const labelPipelineRun = "tekton.dev/pipelineRun"
-
 // These are the positions of the extracted fields in the slice that Facets returns.
 const (
 	fieldSucceeded = iota
@@ -24,7 +22,7 @@ const (
 
 // Facets returns the fields that a cache of runs must extract for the pruner.
 func Facets(resource string) []wire.Facet {
-	label := "tekton.dev/pipeline"
+	label := crds.LabelPipeline
 	if resource == crds.ResourceTaskRuns {
 		label = crds.LabelTask
 	}
@@ -32,7 +30,7 @@ func Facets(resource string) []wire.Facet {
 		fieldSucceeded:         wire.NewFacet("status.conditions[type=Succeeded].status"),
 		fieldDeletionTimestamp: wire.NewFacet("metadata.deletionTimestamp"),
 		fieldParentUID:         wire.NewFacet("metadata.ownerReferences[kind=PipelineRun].uid"),
-		fieldParentLabel:       wire.NewFacet(`metadata.labels["` + labelPipelineRun + `"]`),
+		fieldParentLabel:       wire.NewFacet(`metadata.labels["` + crds.LabelPipelineRun + `"]`),
 		fieldCreationTimestamp: wire.NewFacet("metadata.creationTimestamp"),
 		fieldCompletionTime:    wire.NewFacet("status.completionTime"),
 		fieldDefinitionName:    wire.NewFacet(`metadata.labels["` + label + `"]`),

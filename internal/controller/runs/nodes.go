@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/placement"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -54,7 +54,7 @@ func (n Nodes) State(name string) string {
 	}
 	node, ok := n.nodes.Glance(types.NamespacedName{Name: name})
 	if !ok {
-		return pure.NodeMissing
+		return placement.NodeMissing
 	}
 	switch ready, _ := node.Facet(n.ready); corev1.ConditionStatus(ready) {
 	case corev1.ConditionUnknown:

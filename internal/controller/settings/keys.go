@@ -14,7 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/controller/config/option"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/remote/trust"
@@ -74,7 +74,7 @@ func (v *Values) bindKeys() []Key {
 			caseInsensitiveChoice(&v.APIFields, Beta, Alpha, Stable)},
 		{flags, "coschedule", NextRun,
 			"Selects which pods [share a node](../use/scheduling.md): `workspaces`, `pipelineruns`, `isolate-pipelinerun` or `disabled`.",
-			caseInsensitiveChoice(&v.Coschedule, coschedule.Workspaces, coschedule.PipelineRuns, coschedule.Isolate, coschedule.Disabled)},
+			caseInsensitiveChoice(&v.Coschedule, placement.Workspaces, placement.PipelineRuns, placement.Isolate, placement.Disabled)},
 		{flags, "results-from", NextPod,
 			"Selects how results leave a pod: `termination-message` (4 KiB per step, 12 KiB per pod) or `sidecar-logs` (for larger results).",
 			caseInsensitiveChoice(&v.ResultsFrom, taskrun.ResultsFromMessages, taskrun.ResultsFromLogs)},

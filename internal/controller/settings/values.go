@@ -7,8 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/coschedule"
 	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/network/plainhttp"
 	"millrace/internal/remote/trust"
@@ -59,7 +59,7 @@ type Values struct {
 	CreateContainerErrorTimeout time.Duration
 	ForbiddenEnv                []string
 	PodTemplate                 *crds.PodTemplate
-	AssistantTemplate           *coschedule.Template
+	AssistantTemplate           *placement.Template
 	ContainerResources          map[string]corev1.ResourceRequirements
 	WorkspaceBinding            *crds.WorkspaceBinding
 	WorkspaceRepository         string

@@ -55,7 +55,7 @@ func guardDependent(req admissionRequest, getRun func(kind string, key types.Nam
 		owner = object.OwnerReferences[0]
 	}
 	if object.Labels["app.kubernetes.io/component"] == "affinity-assistant" && (owner.Kind == "" || owner.Kind == "StatefulSet") {
-		owner = metav1.OwnerReference{Kind: crds.KindPipelineRun, Name: object.Labels["tekton.dev/pipelineRun"]}
+		owner = metav1.OwnerReference{Kind: crds.KindPipelineRun, Name: object.Labels[crds.LabelPipelineRun]}
 	}
 	if getRun == nil || owner.Kind != crds.KindTaskRun && owner.Kind != crds.KindPipelineRun {
 		return admissionResult{}

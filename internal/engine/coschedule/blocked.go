@@ -25,7 +25,7 @@ func Unblock(ctx context.Context, core rest.Interface, pod *corev1.Pod) (recreat
 		Param("fieldSelector", "spec.nodeName!=,status.phase!=Succeeded,status.phase!=Failed").Do(ctx).Into(&peers); err != nil {
 		return false, fmt.Errorf("list pods with %s: %w", selector, err)
 	}
-	assistant := pod.Annotations[AnnotationAssistant]
+	assistant := pod.Annotations[placement.AnnotationAssistant]
 	for _, peer := range peers.Items {
 		if peer.Name == assistant+"-0" && peer.DeletionTimestamp == nil {
 			return false, deletePodIfNodeCordoned(ctx, core, &peer)

@@ -7,6 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/engine/placement"
 	"millrace/wire"
 )
 
@@ -15,7 +16,7 @@ import (
 // attached. The function returns "" if no pod of the group has been scheduled. It ignores a
 // waiting pod that its PipelineRun still owns.
 func PreviousNodes(pods *indexer.Indexer) func(namespace, group string) string {
-	byGroup := indexer.AddIndex(pods, "coschedule", indexer.Label(LabelGroup))
+	byGroup := indexer.AddIndex(pods, "coschedule", indexer.Label(placement.LabelGroup))
 	return func(namespace, group string) string {
 		members := byGroup.Objects(group)
 		slices.SortFunc(members, compareByResourceVersionDescending)

@@ -4,8 +4,6 @@ package features
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"millrace/crds"
 	"millrace/internal/engine/features/caches"
 	"millrace/internal/engine/features/concurrency"
@@ -25,11 +23,15 @@ import (
 	"millrace/internal/engine/taskrun"
 )
 
-// Parts holds what features need from outside the reconcilers. The released types taskrun.Parts and pipelinerun.Parts describe the fields.
+// Parts holds what features need from outside the reconcilers. Each field may be nil.
 type Parts struct {
-	Groups        *concurrency.Groups
-	Prestart      waiting.Manager
-	CountCaches   func(reports string)
+	// Groups keeps the queues of the concurrency groups. Without it, runs join their groups but do not wait.
+	Groups *concurrency.Groups
+	// Prestart creates and deletes waiting pods. Without it, no task is prestarted.
+	Prestart prestart.Syncer
+	// CountCaches receives the cache reports of each completed TaskRun, for the metrics.
+	CountCaches func(reports string)
+	// RegistryLacks reports whether the workspace registry of run is known to lack one of these manifests.
 	RegistryLacks func(ctx context.Context, run *crds.PipelineRun, digests []string) bool
 }
 
@@ -39,14 +41,14 @@ func ForTaskRuns(parts Parts) []taskrun.Feature {
 		restores.TaskRuns(), // first, so that no feature acts for a restored run
 		takeover.TaskRuns(),
 		local.TaskRuns(),
-		groups.TaskRuns(parts.Groups),
+		concurrency.TaskRuns(parts.Groups),
 		registryworkspaces.TaskRuns(),
 		memory.TaskRuns(),
 		masking.TaskRuns(),
 		reserve.TaskRuns(),                               // after memory and masking, whose raises it must see
 		caches.TaskRuns(parts.CountCaches, masking.Scan), // a cache that holds a secret is not saved
-		reuse.TaskRuns(),
-		waiting.TaskRuns(),
+		rerun.TaskRuns(),
+		prestart.TaskRuns(),
 		usage.TaskRuns(),
 		failures.TaskRuns(),
 		failedlog.TaskRuns(masking.Masks), // last, because it may replace the finished plan
@@ -58,18 +60,13 @@ func ForPipelineRuns(parts Parts) []pipelinerun.Feature {
 	return []pipelinerun.Feature{
 		restores.PipelineRuns(),
 		takeover.PipelineRuns(),
-		reuse.Reruns(), // before groups, so that a rerun copies its source before it queues
+		rerun.Reruns(), // before concurrency, so that a rerun copies its source before it queues
 		local.PipelineRuns(),
-		groups.PipelineRuns(parts.Groups),
-		reuse.Keys(registryworkspaces.FilesAreGone(parts.RegistryLacks)), // after groups, so that it finds the run that it queued behind
-		registryworkspaces.PipelineRuns(),                                // after reuse, because a run that reuses tasks keeps their registry
+		concurrency.PipelineRuns(parts.Groups),
+		rerun.Keys(registryworkspaces.FilesAreGone(parts.RegistryLacks)), // after concurrency, so that it finds the run that it queued behind
+		registryworkspaces.PipelineRuns(),                                // after rerun, because a run that reuses tasks keeps their registry
 		failures.PipelineRuns(),
-		waiting.PipelineRuns(parts.Prestart),
+		prestart.PipelineRuns(parts.Prestart),
 		masking.PipelineRuns(), // last, because it reads the finished status
 	}
-}
-
-// WaitingPod implements the released method taskrun.Reconciler.WaitingPod.
-func WaitingPod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1.Pod, error) {
-	return waiting.Pod(ctx, r, run)
 }

@@ -13,7 +13,7 @@ import (
 
 // Author returns a TaskRun's name for use in messages: "PIPELINE-TASK (TASKRUN)", or "TASKRUN" if it has no pipeline task.
 func Author(run *crds.TaskRun) string {
-	if task := run.Labels["tekton.dev/pipelineTask"]; task != "" {
+	if task := run.Labels[crds.LabelPipelineTask]; task != "" {
 		return task + " (" + run.Name + ")"
 	}
 	return run.Name

@@ -15,6 +15,8 @@ import (
 	"millrace/internal/engine/beside"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
+	"millrace/internal/engine/rejection"
+	"millrace/internal/engine/runclient"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -31,7 +33,7 @@ func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result 
 			}
 			action, err = p.cancelChildren(ctx, cancels, p.Run.Status.Annotations[crds.StatusFailedFirst] != "")
 		} else {
-			replan, err = p.performAction(ctx, action)
+			replan, err = p.perform(ctx, action)
 		}
 		actions = actions[max(len(cancels), 1):]
 		if err != nil {
@@ -61,15 +63,15 @@ func describeAction(action planner.Action) string {
 	}
 }
 
-// performAction performs any action except a cancellation; see cancelChildren.
-func (p *Pass) performAction(ctx context.Context, action planner.Action) (replan bool, err error) {
+// perform performs any action except a cancellation; see cancelChildren.
+func (p *Pass) perform(ctx context.Context, action planner.Action) (replan bool, err error) {
 	switch a := action.(type) {
 	case planner.PatchMetadata:
 		err := p.r.runClient.PatchMetadata(ctx, p.Key, p.Run, a.Labels, a.Annotations)
 		p.Confirmed = p.Confirmed || err == nil
-		return call.Judged(&p.Unstorable, err)
+		return runclient.KeepStoreError(&p.StoreErr, err)
 	case planner.PatchStatus:
-		return call.Judged(&p.Unstorable, p.patchStatus(ctx, a))
+		return runclient.KeepStoreError(&p.StoreErr, p.patchStatus(ctx, a))
 	case planner.CreateClaim:
 		return p.createPVC(ctx, a.Claim)
 	case planner.CreateRequest:
@@ -105,7 +107,7 @@ func (p *Pass) handleCreateResult(name string, err error) (replan bool, _ error)
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
-	case call.IsAnswer(err), call.WebhookAway(err):
+	case call.IsAnswer(err), rejection.WebhookAway(err):
 		p.Rejected[name] = err
 		return true, nil
 	default:
@@ -117,7 +119,7 @@ func (p *Pass) createChild(ctx context.Context, c dag.Child, create func() (stri
 ) (replan bool, _ error) {
 	// Record the child before creating it, because its watch event can arrive before the create response.
 	var existed bool
-	p.r.runStates.with(p.Key, func(record *runRecord) { existed = record.addChild(p.Run.UID, c) })
+	p.r.store.with(p.Key, func(record *runRecord) { existed = record.addChild(p.Run.UID, c) })
 	if err := p.r.inFlight.Check(p.Key, p.Run.UID); err != nil {
 		return false, err
 	}
@@ -128,18 +130,18 @@ func (p *Pass) createChild(ctx context.Context, c dag.Child, create func() (stri
 	version, err := create()
 	if err != nil && !call.InDoubt(err) {
 		rejected := func(attempt createdChild) bool { return !attempt.createConfirmed && attempt.ID() == c.ID() }
-		p.r.runStates.with(p.Key, func(record *runRecord) { record.dropChildren(rejected) })
+		p.r.store.with(p.Key, func(record *runRecord) { record.dropChildren(rejected) })
 	}
 	switch {
 	case err == nil:
 		p.r.parts.Gate.Wrote(p.Key, p.r.parts.Caches.cacheForKind(c.Kind), version)
-		p.r.runStates.with(p.Key, func(record *runRecord) { record.confirmChild(p.Run.UID, c.ID()) })
+		p.r.store.with(p.Key, func(record *runRecord) { record.confirmChild(p.Run.UID, c.ID()) })
 		p.Children = append(p.Children, &c) // keeps the next plan from creating the child again
 		p.ChildrenListed = false            // the new child's UID is unknown, so the children must be listed again before it can be cancelled
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, p.adoptExistingChild(ctx, c, err)
-	case call.IsAnswer(err) && !call.MayBeLifted(err):
+	case call.IsAnswer(err) && !rejection.MayBeLifted(err):
 		if exists, getErr := p.childAlreadyCreated(ctx, c); exists || getErr != nil {
 			return exists, getErr
 		}
@@ -215,7 +217,7 @@ func (p *Pass) writeStatus(ctx context.Context, newStatus crds.PipelineRunStatus
 	if beside.RejectsStartTime(run) {
 		newStatus.StartTime = nil
 	}
-	appends, err := call.StatusAppend(run.Status, newStatus, run.ResourceVersion)
+	appends, err := runclient.StatusAppend(run.Status, newStatus, run.ResourceVersion)
 	if err != nil {
 		return "", err
 	}
@@ -225,7 +227,7 @@ func (p *Pass) writeStatus(ctx context.Context, newStatus crds.PipelineRunStatus
 			return version, err
 		}
 	}
-	patch, err := call.StatusPatch(run.Status, newStatus, run.ResourceVersion)
+	patch, err := runclient.StatusPatch(run.Status, newStatus, run.ResourceVersion)
 	if err != nil {
 		return "", err
 	}

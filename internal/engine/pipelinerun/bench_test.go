@@ -5,10 +5,9 @@ import (
 	"testing"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/pipelinerun/runinfo"
-	"millrace/reconcile/call"
 )
 
 // shapes builds the benchmark pipelines. Each task uses a result of the previous task (chain) or of the first task (fanout).
@@ -79,10 +78,10 @@ func (w *world) reconcileUnchecked() {
 			case planner.PatchStatus:
 				w.run.Status = a.Status
 			case planner.PatchMetadata:
-				w.run.Labels = call.Merged(w.run.Labels, a.Labels)
+				w.run.Labels = collect.Merged(w.run.Labels, a.Labels)
 			case planner.CreateTaskRun:
 				w.created = append(w.created, a.Run.Name)
-				w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: a.Run.Name, PipelineTask: a.Run.Labels[runinfo.LabelPipelineTask]})
+				w.children = append(w.children, dag.Child{Kind: crds.KindTaskRun, Name: a.Run.Name, PipelineTask: a.Run.Labels[crds.LabelPipelineTask]})
 			}
 		}
 		if !planner.HasLookups(p) {

@@ -15,8 +15,6 @@ import (
 	"millrace/indexer"
 	"millrace/internal/base/partial"
 	"millrace/internal/engine/pipelinerun/dag"
-	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/wire"
 )
 
@@ -174,7 +172,7 @@ func summarizePipelineRun(run *crds.PipelineRun) dag.Child {
 
 func summarizeRun(kind string, run metav1.Object, succeeded crds.Condition, specStatus, message string) dag.Child {
 	return dag.Child{
-		Kind: kind, Name: run.GetName(), UID: run.GetUID(), Version: run.GetResourceVersion(), PipelineTask: run.GetLabels()[runinfo.LabelPipelineTask],
+		Kind: kind, Name: run.GetName(), UID: run.GetUID(), Version: run.GetResourceVersion(), PipelineTask: run.GetLabels()[crds.LabelPipelineTask],
 		Status: succeeded.Status, Reason: succeeded.Reason,
 		Cancelled: isCancelStatus(specStatus), TimedOut: isCancelledByTimeout(specStatus, message), Deleting: run.GetDeletionTimestamp() != nil,
 		SpecStatus: nestedSpecStatus(kind, specStatus),
@@ -191,7 +189,7 @@ func isCancelStatus(specStatus string) bool {
 }
 
 func isCancelledByTimeout(specStatus, message string) bool {
-	return isCancelStatus(specStatus) && strings.HasSuffix(message, planner.TimedOutSuffix)
+	return isCancelStatus(specStatus) && crds.CancelledByTimeout(message)
 }
 
 func nestedSpecStatus(kind, specStatus string) crds.PipelineRunSpecStatus {
@@ -225,7 +223,7 @@ func TaskRunFacets() Facets {
 		fieldReason:            wire.NewFacet("status.conditions[type=Succeeded].reason"),
 		fieldSpecStatus:        wire.NewFacet("spec.status"),
 		fieldStatusMessage:     wire.NewFacet("spec.statusMessage"),
-		fieldPipelineTask:      wire.NewFacet(`metadata.labels["tekton.dev/pipelineTask"]`),
+		fieldPipelineTask:      wire.NewFacet(`metadata.labels["` + crds.LabelPipelineTask + `"]`),
 		fieldDeletionTimestamp: wire.NewFacet("metadata.deletionTimestamp"),
 	}}
 }

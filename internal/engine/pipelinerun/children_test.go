@@ -12,7 +12,6 @@ import (
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/internal/engine/pipelinerun/dag"
-	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/wire"
 )
 
@@ -25,8 +24,8 @@ func states() map[string]string {
 			`"conditions":[{"type":"Other","status":"False"},{"type":"Succeeded","status":"True","reason":"Succeeded"}]}`,
 		"failed":    `"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"StepFailed"}],"retriesStatus":[{}]}`,
 		"cancelled": `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled as somebody said so."}`,
-		"late":      `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled ` + planner.TimedOutSuffix + `"}`,
-		"custom":    `"spec":{"status":"RunCancelled","statusMessage":"CustomRun cancelled ` + planner.TimedOutSuffix + `"}`,
+		"late":      `"spec":{"status":"TaskRunCancelled","statusMessage":"TaskRun cancelled ` + crds.TimedOutSuffix + `"}`,
+		"custom":    `"spec":{"status":"RunCancelled","statusMessage":"CustomRun cancelled ` + crds.TimedOutSuffix + `"}`,
 		"ending":    `"spec":{"status":"CancelledRunFinally"}`,
 		"ended":     `"spec":{"status":"Cancelled"},"status":{"conditions":[{"type":"Succeeded","status":"False","reason":"Cancelled"}]}`,
 		"wordy": `"spec":{"statusMessage":"` + strings.Repeat("why ",
@@ -49,7 +48,7 @@ func childObject(t *testing.T, facets Facets, state, more string) *wire.Object {
 func TestCachedChildRunSummaryMatchesTheFullyDecodedObject(t *testing.T) {
 	for name, state := range states() {
 		for _, more := range []string{"", `,"deletionTimestamp":"2026-01-02T03:04:05Z"`,
-			`,"annotations":{"` + crds.AnnotationStatusMessage + `":"PipelineRun cancelled ` + planner.TimedOutSuffix + `"}`} {
+			`,"annotations":{"` + crds.AnnotationStatusMessage + `":"PipelineRun cancelled ` + crds.TimedOutSuffix + `"}`} {
 			for kind, facets := range map[string]Facets{crds.KindTaskRun: TaskRunFacets(),
 				crds.KindCustomRun: TaskRunFacets(), crds.KindPipelineRun: InnerFacets()} {
 				o := childObject(t, facets, state, more)

@@ -50,8 +50,6 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/engine/features/concurrency"
-	"millrace/internal/engine/features/prestart"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
@@ -78,10 +76,7 @@ func (h *harness) addCommands() {
 }
 
 func (h *harness) doGroups(transcript.Command) error {
-	groups := &concurrency.Groups{}
-	groups.Watch(h.caches.PipelineRuns.(*indexer.Indexer), reconciletest.TektonClient(h, "v1"), func(types.NamespacedName) {},
-		func(string, func() int) func(time.Duration) { return func(time.Duration) {} })
-	h.reconciler().features = h.features(groups)
+	h.reconciler().features = h.features(h.caches.PipelineRuns.(*indexer.Indexer))
 	return nil
 }
 
@@ -207,12 +202,12 @@ func (h *harness) doConfig(c transcript.Command) error {
 
 func (h *harness) doMemory(c transcript.Command) error {
 	r, key := h.reconciler(), reconciletest.Key(c.Word(0))
-	if _, ok := r.runStates.records[key]; !ok {
+	if _, ok := r.store.records[key]; !ok {
 		h.Printf("nothing")
 		return nil
 	}
 	hasControls := r.HasControls(key)
-	r.runStates.with(key, func(record *runRecord) {
+	r.store.with(key, func(record *runRecord) {
 		if record.decoded != nil {
 			h.Printf("the decoded run")
 		}
@@ -292,12 +287,12 @@ func (h *harness) doRemoteTask(c transcript.Command) error {
 
 // A fakePrestarter records the last call of Sync.
 type fakePrestarter struct {
-	upcoming        []prestart.Upcoming
+	upcoming        []Upcoming
 	called, hasPods bool
 	err             error
 }
 
-func (f *fakePrestarter) Sync(_ context.Context, _ *crds.PipelineRun, upcoming []prestart.Upcoming) (time.Duration, error) {
+func (f *fakePrestarter) Sync(_ context.Context, _ *crds.PipelineRun, upcoming []Upcoming) (time.Duration, error) {
 	f.upcoming, f.called = upcoming, true
 	return 0, f.err
 }

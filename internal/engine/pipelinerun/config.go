@@ -51,10 +51,6 @@ type Config struct {
 	OmitRefSource bool
 	// OmitDescriptions strips the descriptions of a pipeline from status.pipelineSpec and from child runs.
 	OmitDescriptions bool
-	// KeepDescriptions has no effect.
-	//
-	// Deprecated: Descriptions are kept unless OmitDescriptions is set.
-	KeepDescriptions bool
 
 	// PodTemplate is default-pod-template. Its volumes count when the reconciler decides whether to reuse a task.
 	PodTemplate *crds.PodTemplate
@@ -62,13 +58,12 @@ type Config struct {
 	// Coschedule places the pods of a run. Default: pods that share a PVC share a node.
 	Coschedule placement.Config
 
-	// These fields are true if Parts.Resolution.Fetch, Parts.Objects and Parts.Pins, in turn, are
-	// set.
-	canFetchRemote, hasObjectClient, canStoreDefinitions, sharesDefinitions bool
+	hasRemoteResolvers bool // Parts.Resolution.Fetch is set
+	sharesDefinitions  bool // Parts.Resolution.SharedPins is set
 }
 
 func (c *Config) canResolve(resolver string) bool {
-	return resolver == resolution.ClusterResolver || c.canFetchRemote && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
+	return resolver == crds.ResolverCluster || c.hasRemoteResolvers && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
 }
 
 func (c *Config) validationOptions() validation.Options {
@@ -84,9 +79,8 @@ func (c *Config) plannerConfig() *planner.Config {
 	timeout := defaulting.Defaults{Timeout: c.DefaultTimeout}.RunTimeout()
 	return &planner.Config{
 		ManagedBy: c.ManagedBy, Namespace: c.Namespace, DefaultTimeout: timeout, MaxMatrix: cmp.Or(c.MaxMatrix, 256), KeepDescriptions: !c.OmitDescriptions,
-		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, CanStoreDefinitions: c.canStoreDefinitions, CanManageObjects: c.hasObjectClient,
-		SharesDefinitions: c.sharesDefinitions,
-		Check:             check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
-		Children:          children.Config{ManagedByLabel: c.ManagedByLabel, Release: c.Release, DefaultTimeout: timeout, Placement: c.Coschedule},
+		Provenance: c.Provenance, OmitRefSource: c.OmitRefSource, SharesDefinitions: c.sharesDefinitions,
+		Check:    check.Options{Rules: c.validationOptions(), CanResolve: c.canResolve},
+		Children: children.Config{ManagedByLabel: c.ManagedByLabel, Release: c.Release, DefaultTimeout: timeout, Placement: c.Coschedule},
 	}
 }

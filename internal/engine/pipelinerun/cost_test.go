@@ -97,10 +97,10 @@ func reconcilerCPUTime(b *testing.B, document string, tasks int) (spent time.Dur
 	b.Helper()
 	h := newHarness(b, document)
 	parts := h.reconciler().parts
-	client := &timedClient{Client: parts.API.Client, h: h}
+	client := &timedClient{Client: parts.Client, h: h}
 	var done Done
 	decodes := 0
-	parts.API.Client, parts.Trace = client, Trace{Done: func(d Done) { done = d }}
+	parts.Client, parts.Trace = client, Trace{Done: func(d Done) { done = d }}
 	parts.Caches.PipelineRun = func(key types.NamespacedName) (crds.PipelineRun, bool, error) {
 		decodes++
 		return h.caches.PipelineRun(key)

@@ -14,11 +14,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
-	"millrace/reconcile/call"
+	"millrace/internal/engine/runclient"
 )
 
 // ResolutionScope returns the scope in which the run's references are resolved.
@@ -96,7 +97,7 @@ func (p *Pass) recordResolutionIfPending(outcome resolution.Outcome) {
 
 // GetTask reads a Task that the run refers to.
 func (p *Pass) GetTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, unavailable, err error) {
-	task, unavailable, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Task), p.API.GetTask)
+	task, unavailable, err = runclient.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Task), p.API.GetTask)
 	if err != nil {
 		err = fmt.Errorf("get Task: %w", err)
 	}
@@ -105,7 +106,7 @@ func (p *Pass) GetTask(ctx context.Context, key types.NamespacedName) (task *crd
 
 // GetPipeline is like GetTask, for a Pipeline.
 func (p *Pass) GetPipeline(ctx context.Context, key types.NamespacedName) (pipeline *crds.Pipeline, unavailable, err error) {
-	pipeline, unavailable, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Pipeline), p.API.GetPipeline)
+	pipeline, unavailable, err = runclient.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Pipeline), p.API.GetPipeline)
 	if err != nil {
 		err = fmt.Errorf("get Pipeline: %w", err)
 	}
@@ -124,10 +125,10 @@ func (p *Pass) loadRemoteDefinitions(ctx context.Context, refs []planner.RemoteR
 		case ok:
 		case ref.Kind == crds.KindPipeline:
 			_, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind,
-				resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: p.storedTasksOwnerUID(), Supplied: supplied[id]}, p.GetPipeline)
+				resolution.Reference[crds.Pipeline]{Remote: ref.Ref, PinnedBy: p.Run.UID, Supplied: supplied[id]}, p.GetPipeline)
 		default:
 			task, remote.Outcome, err = resolution.Load(ctx, s, ref.Kind,
-				resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: p.storedTasksOwnerUID(), Supplied: supplied[id]}, p.GetTask)
+				resolution.Reference[crds.Task]{Remote: ref.Ref, PinnedBy: p.Run.UID, Supplied: supplied[id]}, p.GetTask)
 		}
 		if err != nil {
 			return err
@@ -184,7 +185,7 @@ func (p *Pass) ancestorPipelines(ctx context.Context, run *crds.PipelineRun) (pi
 		if controller == nil || controller.Kind != crds.KindPipelineRun {
 			return pipelines, nil
 		}
-		parent, _, err := call.Find(ctx, p.Named(controller.Name), p.r.parts.Caches.PipelineRun, p.API.GetPipelineRun)
+		parent, _, err := runclient.Find(ctx, p.Named(controller.Name), p.r.parts.Caches.PipelineRun, p.API.GetPipelineRun)
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("get parent PipelineRun: %w", err)
@@ -198,22 +199,13 @@ func (p *Pass) ancestorPipelines(ctx context.Context, run *crds.PipelineRun) (pi
 	return pipelines, nil
 }
 
-// storedTasksOwnerUID returns the UID of the run that stores this run's resolved Tasks, or "" if
-// storing is disabled. If a crash interrupts the run's start, the retry reads the stored Tasks.
-func (p *Pass) storedTasksOwnerUID() types.UID {
-	if !p.Config.canStoreDefinitions {
-		return ""
-	}
-	return p.Run.UID
-}
-
 // storedPipelineOwnerUID returns the UID of the run that stores this run's resolved Pipeline: the
 // parent for a nested run, or else the run itself.
 func (p *Pass) storedPipelineOwnerUID() types.UID {
-	if p.Config.canStoreDefinitions && runinfo.IsNested(p.Run) {
+	if runinfo.IsNested(p.Run) {
 		return metav1.GetControllerOfNoCopy(p.Run).UID
 	}
-	return p.storedTasksOwnerUID()
+	return p.Run.UID
 }
 
 // storeResolvedDefinition creates a ResolutionRequest whose status holds the definition. It needs
@@ -224,7 +216,7 @@ func (p *Pass) storeResolvedDefinition(ctx context.Context, request *crds.Resolu
 	if err := p.API.CreateRequest(ctx, &empty); err != nil && !apierrors.IsAlreadyExists(err) {
 		return err
 	}
-	return p.API.Pins.PatchRequestStatus(ctx, request)
+	return p.API.PatchRequestStatus(ctx, request)
 }
 
 // shareDefinitions stores the pins in a shared set, or else each by itself.
@@ -234,7 +226,7 @@ func (p *Pass) shareDefinitions(ctx context.Context, pins []resolution.Pin) (rep
 		return p.handleCreateResult("the ResolutionRequest for the pins", err)
 	}
 	for _, pin := range pins {
-		if replan, err := p.performAction(ctx, planner.StoreDefinition(p.Run, pin.Ref, pin.Document, time.Now())); replan || err != nil {
+		if replan, err := p.perform(ctx, planner.StoreDefinition(p.Run, pin.Ref, pin.Document, time.Now())); replan || err != nil {
 			return replan, err
 		}
 	}
@@ -253,5 +245,5 @@ func RanPipeline(run *crds.PipelineRun, pipeline *crds.Pipeline) bool {
 		return false
 	}
 	spec, err := p.DAG.Scope.Substitute()
-	return err == nil && call.Same(spec.WithoutDescriptions(), run.Status.PipelineSpec.WithoutDescriptions())
+	return err == nil && collect.Same(spec.WithoutDescriptions(), run.Status.PipelineSpec.WithoutDescriptions())
 }

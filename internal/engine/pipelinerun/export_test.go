@@ -6,24 +6,33 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/engine/features/concurrency"
-	"millrace/internal/engine/features/prestart"
+	"millrace/indexer"
 	"millrace/internal/engine/pipelinerun/planner"
 )
 
 // Package features imports this package, so features_test.go sets this for the tests in it.
 var AllFeatures func(FeatureParts) []Feature
 
-// FeatureParts are the fields of features.Parts that the tests use.
+// FeatureParts stands for features.Parts, whose types these tests cannot import.
 type FeatureParts struct {
-	Groups   *concurrency.Groups
+	// If GroupCache is set, concurrency groups are enforced for the PipelineRuns in it, and GroupClient lists those runs.
+	GroupCache  *indexer.Indexer
+	GroupClient rest.Interface
+
 	Prestart interface {
-		Sync(ctx context.Context, run *crds.PipelineRun, upcoming []prestart.Upcoming) (requeue time.Duration, err error)
+		Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming) (requeue time.Duration, err error)
 		HasPods(run types.UID) bool
 	}
 	RegistryLacks func(ctx context.Context, run *crds.PipelineRun, digests []string) bool
+}
+
+// Upcoming has the fields of prestart.Upcoming.
+type Upcoming struct {
+	Run   *crds.TaskRun
+	After []string
 }
 
 var allHooks = sync.OnceValue(func() *Reconciler { return New(Config{}, Parts{}, AllFeatures(FeatureParts{})) })

@@ -9,32 +9,46 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runstatus"
+	"millrace/internal/engine/timing"
 	"millrace/reconcile"
 )
 
-// A Feature attaches an optional feature to the reconciler. Package features lists them. A hook may be nil.
+// A Feature attaches an optional feature to the reconciler. A hook may be nil. Package features lists the features, and
+// its README shows the order in which the hooks are called.
 type Feature struct {
-	Plan     planner.Feature                             // holds a run
-	Children children.Feature                            // adds to child runs
-	Tasks    dag.Feature                                 // supplies the children of earlier runs
-	Report   func(*runstatus.Builder, *runstatus.Report) // adds to the status
+	Plan     planner.Feature  // the pure hooks of the planner
+	Children children.Feature // the pure hooks that add to child runs
+	Tasks    dag.Feature      // the pure hooks that supply the children of earlier runs
 
-	// The remaining hooks may call the API server. They pass what they read to the pure hooks in Pass.Notes.
+	// Report is called when the planner has computed a status from the run's tasks, before the condition is set. It may
+	// change the report's status and condition. It must be pure.
+	Report func(*runstatus.Builder, *runstatus.Report)
 
-	// Observe is called after the run and its children are read. If held is true, the feature's Hold must apply, and nothing more is read.
+	// The hooks that take a context may call the API server. They pass what they read to the pure hooks in Pass.Notes.
+	// An error ends the reconcile, which is then retried.
+
+	// Observe is called after the run and its children are read. It may set Pass.ForFeatures and Pass.Kept. If held is true,
+	// no later feature observes and the Pipeline is not read, so the feature's Hold must return a plan.
 	Observe func(context.Context, *Pass) (held bool, err error)
-	// LoadPipeline replaces the lookup of spec.pipelineRef if it returns true.
+
+	// LoadPipeline is called after Observe, if the run can still start and has not stored its pipeline. It may set
+	// Pass.Pipeline and Pass.Lookup. If loaded is true, spec.pipelineRef is not looked up, and no later feature is called.
 	LoadPipeline func(context.Context, *Pass) (loaded bool, err error)
-	// Results adds to the results of a completed TaskRun or nested PipelineRun, so that one read of the child yields everything.
+
+	// Results is called when a completed TaskRun or nested PipelineRun is decoded for its results. It returns those results
+	// with the feature's additions, so that one read of the child yields everything. It must not change the child.
 	Results func(ctx context.Context, p *Pass, child metav1.Object, results []crds.TaskRunResult) ([]crds.TaskRunResult, error)
-	// AfterPlans is called at the end of a reconcile that has succeeded.
+
+	// AfterPlans is called at the end of a reconcile that has neither failed nor asked for a backoff. It may write other
+	// objects, and handles its own errors. If requeue is not zero, the run is reconciled again after at most that time.
 	AfterPlans func(context.Context, *Pass) (requeue time.Duration)
-	// HasWork keeps a completed run from being skipped.
+
+	// HasWork is called before a completed run is skipped. It must not block or decode. If it returns true, the run is
+	// reconciled, so that AfterPlans can clean up.
 	HasWork func(run types.UID) bool
 }
 
@@ -72,7 +86,7 @@ func (p *Pass) afterPlans(ctx context.Context, result reconcile.Result, err erro
 	}
 	for i := range p.r.features {
 		if after := p.r.features[i].AfterPlans; after != nil {
-			result.RequeueAfter = pure.Soonest(result.RequeueAfter, after(ctx, p))
+			result.RequeueAfter = timing.Soonest(result.RequeueAfter, after(ctx, p))
 		}
 	}
 	return result, nil

@@ -4,15 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/resolution"
 	"millrace/test/util/reconciletest"
@@ -103,7 +105,7 @@ func reportDecodes[T any](h *harness, kind string, cache *indexer.Indexer) func(
 func (h *harness) newReconciler() reconciletest.Reconciler {
 	client := NewAPIClient(reconciletest.TektonClient(h, "v1"), reconciletest.TektonClient(h, "v1beta1"), reconciletest.CoreClient(h))
 	parts := Parts{
-		Caches: h.caches, API: API{Client: client, Objects: client, Reuse: client}, Gate: h.Gate, Recorder: h,
+		Caches: h.caches, Client: client, Gate: h.Gate, Recorder: h,
 		Resolution: resolution.Hooks{Fetch: h.fetch, Verify: h.verify},
 		Trace: Trace{
 			Planned: func(types.NamespacedName, planner.Plan) { h.Showf("plans", "compute a plan") },
@@ -113,8 +115,8 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 			},
 		},
 	}
-	if !h.settings.WithoutPins {
-		parts.API.Pins = client
+	if h.settings.WithoutPins {
+		parts.Client = pinless{client}
 	}
 	if h.settings.SharedPins {
 		parts.Resolution.SharedPins = resolution.NewSharedPins(client)
@@ -125,11 +127,35 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 	return New(config, parts, h.features(nil))
 }
 
-func (h *harness) features(groups *concurrency.Groups) []Feature {
+// A pinless client neither stores nor finds pins. It leaves runs as the releases before pins did.
+type pinless struct{ Client }
+
+func isPin(name string) bool { return strings.HasPrefix(name, "pin-") }
+
+func (c pinless) GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
+	if isPin(key.Name) {
+		return nil, apierrors.NewNotFound(schema.GroupResource{Resource: crds.ResourceResolutionRequests}, key.Name)
+	}
+	return c.Client.GetRequest(ctx, key)
+}
+
+func (c pinless) CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error {
+	if isPin(request.Name) {
+		return nil
+	}
+	return c.Client.CreateRequest(ctx, request)
+}
+
+func (pinless) PatchRequestStatus(context.Context, *crds.ResolutionRequest) error { return nil }
+
+// features returns all features. Concurrency groups are enforced only if groupCache is set.
+func (h *harness) features(groupCache *indexer.Indexer) []Feature {
 	lacks := func(_ context.Context, _ *crds.PipelineRun, digests []string) bool {
 		return slices.Contains(digests, h.settings.DeletedManifest)
 	}
-	return AllFeatures(FeatureParts{Groups: groups, Prestart: &h.prestarter, RegistryLacks: lacks})
+	return AllFeatures(FeatureParts{
+		GroupCache: groupCache, GroupClient: reconciletest.TektonClient(h, "v1"), Prestart: &h.prestarter, RegistryLacks: lacks,
+	})
 }
 
 // describePatch describes a patch that cancels a run or only appends to its status. It returns "" for any other request.

@@ -23,7 +23,7 @@ func (p *Pass) FindFirstExisting(ctx context.Context, kind string, names ...stri
 		if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 			continue
 		}
-		object, err := p.API.Objects.GetObject(ctx, kind, p.Named(name))
+		object, err := p.API.GetObject(ctx, kind, p.Named(name))
 		if err == nil {
 			return object, true, nil
 		}
@@ -44,7 +44,7 @@ func (p *Pass) deleteObject(ctx context.Context, a planner.DeleteObject) error {
 		return nil // the StatefulSet is named after the run, so it may belong to another run of the same name
 	}
 	if object.DeletionTimestamp == nil {
-		if err := p.API.Objects.DeleteObject(ctx, object); err != nil || !a.Unprotect {
+		if err := p.API.DeleteObject(ctx, object); err != nil || !a.Unprotect {
 			return err
 		}
 		object, found, err = p.FindFirstExisting(ctx, a.Kind, a.Name)
@@ -56,14 +56,14 @@ func (p *Pass) deleteObject(ctx context.Context, a planner.DeleteObject) error {
 	if i < 0 || !a.Unprotect || object.DeletionTimestamp == nil {
 		return nil
 	}
-	return p.API.Objects.PatchObject(ctx, object, map[string]any{"finalizers": slices.Delete(object.Finalizers, i, i+1)})
+	return p.API.PatchObject(ctx, object, map[string]any{"finalizers": slices.Delete(object.Finalizers, i, i+1)})
 }
 
 // createPVC creates a PVC. After a rejection it checks whether the PVC already exists, because the
 // API server checks quota before it detects a duplicate name.
 func (p *Pass) createPVC(ctx context.Context, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
 	err = p.API.CreateClaim(ctx, claim)
-	if p.API.Objects != nil && apierrors.IsForbidden(err) {
+	if apierrors.IsForbidden(err) {
 		existing, found, getErr := p.FindFirstExisting(ctx, planner.KindPVC, claim.Name)
 		if found && existing.DeletionTimestamp == nil {
 			return false, nil
@@ -76,7 +76,7 @@ func (p *Pass) createPVC(ctx context.Context, claim *corev1.PersistentVolumeClai
 }
 
 func (p *Pass) createAssistant(ctx context.Context, set *appsv1.StatefulSet) (replan bool, err error) {
-	err = p.API.Objects.CreateObject(ctx, planner.KindStatefulSet, set)
+	err = p.API.CreateObject(ctx, planner.KindStatefulSet, set)
 	if apierrors.IsAlreadyExists(err) { // the StatefulSet may belong to an earlier PipelineRun of the same name
 		existing, found, getErr := p.FindFirstExisting(ctx, planner.KindStatefulSet, set.Name)
 		if getErr != nil {

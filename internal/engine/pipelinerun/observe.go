@@ -15,8 +15,8 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/runclient"
 	"millrace/reconcile"
-	"millrace/reconcile/call"
 )
 
 func (p *Pass) isManaged() bool { return runinfo.IsManagedBy(p.Run, p.Config.ManagedBy) }
@@ -30,17 +30,17 @@ func (p *Pass) UpdateIndex() {
 
 // observe reads the run and its children. It leaves Run nil if the run does not exist. While the caches
 // may be stale, it reads from the API server, so that a cancelled run misses no running child.
-func (p *Pass) observe(ctx context.Context, untrusted bool) error {
-	if err := p.observeRun(ctx, untrusted); err != nil || p.Run == nil || !p.isManaged() {
+func (p *Pass) observe(ctx context.Context, bypassCache bool) error {
+	if err := p.observeRun(ctx, bypassCache); err != nil || p.Run == nil || !p.isManaged() {
 		return err // make no API calls for another controller's run
 	}
-	if err := p.observeChildren(ctx, untrusted); err != nil {
+	if err := p.observeChildren(ctx, bypassCache); err != nil {
 		return err
 	}
 	if err := p.observeUnrecordedChildren(ctx); err != nil {
 		return err
 	}
-	if untrusted {
+	if bypassCache {
 		p.ChildrenListed, p.AllChildrenKnown = true, true
 		p.r.parts.Gate.Clear(p.Key)
 	}
@@ -79,14 +79,14 @@ func (p *Pass) observePipeline(ctx context.Context) (err error) {
 
 // NeedsPipeline reports whether the run can still start, and has not stored its pipeline.
 func (p *Pass) NeedsPipeline() bool {
-	return p.Run.Status.PipelineSpec == nil && !p.Run.IsDone() && p.Unreadable == nil
+	return p.Run.Status.PipelineSpec == nil && !p.Run.IsDone() && p.DecodeErr == nil
 }
 
 func (p *Pass) performLookups(ctx context.Context, next planner.Plan) (replan bool, result reconcile.Result, err error) {
 	if next.Confirm {
 		return p.rereadRunFromAPIServer(ctx)
 	}
-	switch lookup := planner.FeatureLookup(next).(type) {
+	switch lookup := next.Lookup.(type) {
 	case planner.ReadProgress:
 		return true, result, p.readProgress(ctx, lookup)
 	case Action:
@@ -96,18 +96,18 @@ func (p *Pass) performLookups(ctx context.Context, next planner.Plan) (replan bo
 	if err := p.loadLocalDefinitions(ctx, next); err != nil {
 		return true, result, err
 	}
-	if err := p.LookUpChildren(ctx, next); err != nil || len(planner.RemoteRefs(next)) == 0 {
+	if err := p.LookUpChildren(ctx, next); err != nil || len(next.Remote) == 0 {
 		return true, result, err
 	}
-	return true, result, p.loadRemoteDefinitions(ctx, planner.RemoteRefs(next))
+	return true, result, p.loadRemoteDefinitions(ctx, next.Remote)
 }
 
 func (p *Pass) observeRun(ctx context.Context, fromServer bool) (err error) {
 	if p.Run != nil && !fromServer {
 		return nil // p.Run was decoded by an earlier reconcile
 	}
-	p.Run, p.Unreadable, err = p.r.runClient.Read(ctx, p.Key, fromServer)
-	p.Confirmed = p.Confirmed || fromServer && p.Run != nil && p.Unreadable == nil
+	p.Run, p.DecodeErr, err = p.r.runClient.Read(ctx, p.Key, fromServer)
+	p.Confirmed = p.Confirmed || fromServer && p.Run != nil && p.DecodeErr == nil
 	return err
 }
 
@@ -173,9 +173,9 @@ func (p *Pass) rereadRunFromAPIServer(ctx context.Context) (replan bool, result 
 	}
 	switch {
 	case live.Run == nil:
-		return false, reconcile.Result{RequeueAfter: call.AbsentFor}, nil
-	case live.Unreadable != nil:
-		return false, result, fmt.Errorf("get PipelineRun: %w", live.Unreadable)
+		return false, reconcile.Result{RequeueAfter: runclient.AbsentFor}, nil
+	case live.DecodeErr != nil:
+		return false, result, fmt.Errorf("get PipelineRun: %w", live.DecodeErr)
 	case live.Run.UID != p.Run.UID:
 		return false, reconcile.Result{Requeue: true}, nil
 	case live.Run.ResourceVersion != p.Run.ResourceVersion:
@@ -361,7 +361,7 @@ func getCompletedChild[T any, P interface {
 		run, ok, err := cache(key)
 		return run, ok && (err != nil || P(&run).IsDone()), err
 	}
-	run, _, err := call.Find(ctx, key, cachedIfDone, server)
+	run, _, err := runclient.Find(ctx, key, cachedIfDone, server)
 	if err != nil {
 		return nil, fmt.Errorf("read the results of %s: %w", key.Name, err)
 	}

@@ -4,19 +4,19 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/runclient"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
 
-// Parts are the dependencies of a Reconciler. API, Caches and Gate are required.
+// Parts are the dependencies of a Reconciler. Client, Caches and Gate are required.
 type Parts struct {
-	API      API
+	Client   Client
 	Caches   Caches
-	Gate     call.Gate
+	Gate     runclient.Gate
 	Recorder call.Recorder
 	Trace    Trace
 	// Settings overrides the Config passed to New. It is called once per reconcile.
@@ -24,20 +24,8 @@ type Parts struct {
 	// Resolution adds the built-in remote resolvers and verification.
 	Resolution resolution.Hooks
 	// ConcurrentCancels is the number of children that one reconcile may cancel at a time. Default: 1.
-	// If it is greater than 1, API must be safe for concurrent use.
+	// If it is greater than 1, Client must be safe for concurrent use.
 	ConcurrentCancels int
-}
-
-// API is the one client that the reconciler and the features use. The interfaces in it are released, because a
-// caller may supply its own implementations. Do not add another.
-type API struct {
-	Client
-
-	// Each of these may be nil.
-	Objects ObjectClient
-	Pins    PinClient
-	Reuse   ReuseClient
-	Core    rest.Interface // New sets it if the Client is or embeds an *APIClient
 }
 
 // Caches are the informer caches that a reconcile reads. Each getter returns a private copy,

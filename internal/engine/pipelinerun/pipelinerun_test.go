@@ -34,7 +34,7 @@ func TestReconcileReadsSettingsOnce(t *testing.T) {
 func TestReconcilerNeedsOnlyCachesClientAndGate(t *testing.T) {
 	h := newHarness(t, twoTasks)
 	h.Do("patch pipelinerun run\nspec: {workspaces: [{name: w, volumeClaimTemplate: {}}]}")
-	r := New(Config{}, Parts{Caches: h.caches, API: API{Client: h.reconciler().parts.API.Client}, Gate: h.Gate}, AllFeatures(FeatureParts{}))
+	r := New(Config{}, Parts{Caches: h.caches, Client: h.reconciler().parts.Client, Gate: h.Gate}, AllFeatures(FeatureParts{}))
 	for _, child := range []string{"run-a", "run-b"} {
 		must(r.Reconcile(t.Context(), runKey))
 		h.Do("complete taskrun " + child + "\nresults: [{name: r, value: x}]")

@@ -20,7 +20,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
-	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/test/util/golden"
 )
 
@@ -246,8 +245,8 @@ func (s *planRecorder) createdObject(name string) any {
 
 func (s *planRecorder) strip(meta *metav1.ObjectMeta) {
 	meta.OwnerReferences, meta.Namespace = nil, ""
-	for _, usual := range []string{crds.LabelPipeline, runinfo.LabelPipelineRun, "tekton.dev/pipelineRunUID",
-		runinfo.LabelPipelineTask, defaulting.LabelManagedBy} {
+	for _, usual := range []string{crds.LabelPipeline, crds.LabelPipelineRun, "tekton.dev/pipelineRunUID",
+		crds.LabelPipelineTask, defaulting.LabelManagedBy} {
 		delete(meta.Labels, usual)
 	}
 	if meta.Labels["tekton.dev/memberOf"] == "tasks" {

@@ -41,7 +41,7 @@ func TestUndecodableRunCancelsItsChildren(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	o := w.observe()
-	o.Run.Spec, o.Run.Status.PipelineSpec, o.Unreadable = crds.PipelineRunSpec{}, nil, errors.New("spec.params: cannot unmarshal")
+	o.Run.Spec, o.Run.Status.PipelineSpec, o.DecodeErr = crds.PipelineRunSpec{}, nil, errors.New("spec.params: cannot unmarshal")
 	p := plan(o, w.now, w.config)
 	if len(p.Kinds) != 3 || len(p.Actions) != 0 {
 		t.Errorf("want a plan that only lists all three kinds of children, got %s", p)
@@ -63,7 +63,7 @@ func TestRunFailsIfItsStatusIsTooLargeToStore(t *testing.T) {
 	tooLarge := errors.New("etcdserver: request is too large")
 	w := newWorld(t, parse(t, twoAtOnce))
 	o := w.observe()
-	o.Unstorable = tooLarge
+	o.StoreErr = tooLarge
 	p := plan(o, w.now, w.config)
 	status := p.Actions[0].(planner.PatchStatus).Status
 	if status.PipelineSpec != nil || !strings.Contains(p.String(), "etcdserver: request is too large; reduce the size of the pipeline or its params") {
@@ -72,7 +72,7 @@ func TestRunFailsIfItsStatusIsTooLargeToStore(t *testing.T) {
 	w.reconcile()
 	w.end("run-a", "Succeeded")
 	o = w.observe()
-	o.Unstorable, o.ChildrenListed = tooLarge, true
+	o.StoreErr, o.ChildrenListed = tooLarge, true
 	p = plan(o, w.now, w.config)
 	last := p.Actions[len(p.Actions)-1].(planner.PatchStatus).Status
 	if len(p.Actions) != 2 || text(last.ChildReferences) != text(w.run.Status.ChildReferences) || !strings.Contains(p.String(), "cancel TaskRun run-b") {
@@ -85,7 +85,7 @@ func TestRunIsRequeuedToCancelAChildWhoseUIDIsNotYetKnown(t *testing.T) {
 	w := newWorld(t, parse(t, twoAtOnce))
 	w.reconcile()
 	o := w.observe()
-	o.Children[1].UID, o.Unreadable, o.ChildrenListed = "", errors.New("spoiled"), true
+	o.Children[1].UID, o.DecodeErr, o.ChildrenListed = "", errors.New("spoiled"), true
 	p := plan(o, w.now, w.config)
 	if len(p.Actions) != 2 || p.Requeue != time.Second {
 		t.Errorf("got %s", p)

@@ -31,7 +31,7 @@ func (p *Pass) readProgress(ctx context.Context, lookup planner.ReadProgress) er
 		if c.Done() || !timedOut {
 			var err error
 			if progress, err = p.progressOf(ctx, c.ID(), lookup.Deadline); err != nil {
-				p.r.runStates.with(p.Key, func(record *runRecord) { record.overdue = planner.Overdue{} })
+				p.r.store.with(p.Key, func(record *runRecord) { record.overdue = planner.Overdue{} })
 				return fmt.Errorf("read the progress of %s %s: %w", c.Kind, c.Name, err)
 			}
 		}
@@ -45,7 +45,7 @@ func (p *Pass) readProgress(ctx context.Context, lookup planner.ReadProgress) er
 }
 
 func (p *Pass) noteOverdue(deadline time.Time) {
-	p.r.runStates.with(p.Key, func(record *runRecord) {
+	p.r.store.with(p.Key, func(record *runRecord) {
 		if !record.overdue.Deadline.Equal(deadline) {
 			record.overdue = planner.Overdue{Deadline: deadline, Since: time.Now()}
 		}
@@ -96,11 +96,11 @@ func (p *Pass) taskRunProgress(ctx context.Context, run *crds.TaskRun, deadline 
 		return finishedAt(stepsFinishedAt(run)), nil
 	}
 	startedLate := run.HasStarted() && !run.Status.StartTime.Time.Before(deadline)
-	if startedLate || run.IsCancelled() || run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) || p.API.Core == nil {
+	if startedLate || run.IsCancelled() || run.Succeeded().Reason == string(crds.TaskRunReasonToBeRetried) {
 		return planner.Progress{}, nil
 	}
 	pod := &corev1.Pod{}
-	err := withResourceName(p.API.Core.Get().MaxRetries(0), "pods", p.Named(layout.PodName(run))).Do(ctx).Into(pod)
+	err := withResourceName(p.API.Core().Get().MaxRetries(0), "pods", p.Named(layout.PodName(run))).Do(ctx).Into(pod)
 	switch {
 	case err != nil, !metav1.IsControlledBy(pod, run), pod.Spec.NodeName == "":
 		return planner.Progress{}, err

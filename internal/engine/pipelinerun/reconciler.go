@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
@@ -25,24 +24,21 @@ type Reconciler struct {
 	features []Feature
 	hooks    planningHooks
 
-	runClient shell.Runs[crds.PipelineRun, *crds.PipelineRun]
-	runStates runStore
-	inFlight  shell.InFlight
+	runClient runclient.Runs[crds.PipelineRun, *crds.PipelineRun]
+	store     runStore
+	inFlight  runclient.InFlight
 }
 
 // New returns a Reconciler with these optional features. It starts no goroutines.
 func New(config Config, parts Parts, features []Feature) *Reconciler {
-	if c, ok := parts.API.Client.(interface{ coreClient() rest.Interface }); ok {
-		parts.API.Core = c.coreClient()
-	}
 	r := &Reconciler{config: config, parts: parts, features: features, hooks: planningHooksOf(features)}
-	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.runStates}
-	r.runClient = shell.Runs[crds.PipelineRun, *crds.PipelineRun]{
+	tracker := &runclient.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.store}
+	r.runClient = runclient.Runs[crds.PipelineRun, *crds.PipelineRun]{
 		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readPartialRun,
-		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceDone,
+		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
 	}
-	if parts.API.Client != nil { // the client is optional for a Reconciler that only receives watch events
-		r.runClient.Get, r.runClient.Patch = parts.API.GetPipelineRun, parts.API.PatchPipelineRun
+	if parts.Client != nil { // the client is optional for a Reconciler that only receives watch events
+		r.runClient.Get, r.runClient.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun
 	}
 	return r
 }
@@ -57,18 +53,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	r.inFlight.Begin(key)
 	defer r.inFlight.End(key)
 	uid, version, _ := r.parts.Caches.Known(key)
-	if r.runStates.completedAt(key, version) && !r.HasUnended(uid) && !r.featureHasWork(uid) {
+	if r.store.completedAt(key, version) && !r.HasUnended(uid) && !r.featureHasWork(uid) {
 		return result, nil
 	}
 	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {
 		return reconcile.Result{RequeueAfter: wait}, nil
 	}
 
-	p, untrusted := r.newPass(key)
-	if err := p.observe(ctx, untrusted); err != nil {
+	p, bypassCache := r.newPass(key)
+	if err := p.observe(ctx, bypassCache); err != nil {
 		return r.runClient.NotObserved(key, uid), err
 	}
-	defer r.runStates.save(key, p)
+	defer r.store.save(key, p)
 	if p.Run == nil {
 		return r.runClient.NotObserved(key, uid), nil
 	}
@@ -86,22 +82,22 @@ type Pass struct {
 	planner.Observation
 	Key    types.NamespacedName
 	Config Config // a snapshot of the settings
-	API    *API
+	API    Client
 	Kept   notes.Set // the features' notes for later reconciles; they are dropped when another client changes the run
 
 	r              *Reconciler
 	childSnapshots []childSnapshot // one snapshot for each entry of Caches.Children
 }
 
-// newPass starts from what the last reconcile decoded. untrusted is true if the caches may lack one of its writes.
-func (r *Reconciler) newPass(key types.NamespacedName) (p *Pass, untrusted bool) {
+// newPass starts from what the last reconcile decoded. bypassCache is true if the caches may lack one of its writes.
+func (r *Reconciler) newPass(key types.NamespacedName) (p *Pass, bypassCache bool) {
 	uid, version, _ := r.parts.Caches.Known(key)
-	last := r.runStates.takeDecoded(key, uid, version)
-	untrusted = r.parts.Gate.InDoubt(key)
-	if untrusted {
+	last := r.store.takeDecoded(key, uid, version)
+	bypassCache = r.parts.Gate.InDoubt(key)
+	if bypassCache {
 		last.results, last.kept = nil, nil
 	}
-	p = &Pass{Key: key, Config: r.currentConfig(), API: &r.parts.API, Kept: last.kept, r: r, childSnapshots: last.childSnapshots}
+	p = &Pass{Key: key, Config: r.currentConfig(), API: r.parts.Client, Kept: last.kept, r: r, childSnapshots: last.childSnapshots}
 	p.Observation = planner.Observation{
 		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer, AllChildrenKnown: last.allChildrenKnown,
 		Results: last.results, Rejected: planner.Rejections{},
@@ -113,7 +109,7 @@ func (r *Reconciler) newPass(key types.NamespacedName) (p *Pass, untrusted bool)
 	if p.Results == nil {
 		p.Results = map[string][]crds.TaskRunResult{}
 	}
-	return p, untrusted
+	return p, bypassCache
 }
 
 // PlannerConfig returns the planner's settings, with the features' hooks.
@@ -132,7 +128,7 @@ func (p *Pass) planAndTrace(ctx context.Context) planner.Plan {
 	next := planner.Next(p.Observation, time.Now(), config)
 	noop := len(next.Actions) == 0 && !planner.HasLookups(next)
 	if noop && next.Requeue == 0 && p.Run.IsDone() && !p.HasRunningChildren() {
-		p.r.runStates.with(p.Key, func(record *runRecord) { record.completedVersion = p.Run.ResourceVersion })
+		p.r.store.with(p.Key, func(record *runRecord) { record.completedVersion = p.Run.ResourceVersion })
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", next)
 	trace := p.r.parts.Trace
@@ -147,8 +143,7 @@ func (p *Pass) planAndTrace(ctx context.Context) planner.Plan {
 
 func (r *Reconciler) currentConfig() Config {
 	c := r.config
-	c.canFetchRemote, c.sharesDefinitions = r.parts.Resolution.Fetch != nil, r.parts.Resolution.SharedPins != nil
-	c.hasObjectClient, c.canStoreDefinitions = r.parts.API.Objects != nil, r.parts.API.Pins != nil
+	c.hasRemoteResolvers, c.sharesDefinitions = r.parts.Resolution.Fetch != nil, r.parts.Resolution.SharedPins != nil
 	if r.parts.Settings != nil {
 		r.parts.Settings(&c)
 	}

@@ -20,7 +20,7 @@ type runRecord struct {
 	hasControls      bool           // the run has fail fast or a parallelism limit
 	unrecorded       []createdChild // children that status.childReferences may not list yet
 	completedVersion string         // the resourceVersion at which the run and its children needed no more work
-	deletion         *shell.Deletion
+	deletion         *runclient.Deletion
 	overdue          planner.Overdue // not stored in the run, because it describes this process's view of the API server
 }
 
@@ -80,7 +80,7 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 	var decoded *decodedRun
 	var scheduling controls.Scheduling
 	// Keep a decoded copy only if this controller manages the run. Other runs are not reconciled on completion, so their copy would leak.
-	if p.Run != nil && p.isManaged() && !p.Run.IsDone() && p.Unreadable == nil {
+	if p.Run != nil && p.isManaged() && !p.Run.IsDone() && p.DecodeErr == nil {
 		decoded = &decodedRun{p.Run, p.Index, p.childSnapshots, p.Confirmed, p.Gone, p.AllChildrenKnown, p.Kept, nil}
 		scheduling = controls.Of(p.Run)
 		if scheduling.HasLimits() {
@@ -107,26 +107,26 @@ func (s *runStore) completedAt(key types.NamespacedName, resourceVersion string)
 	return completed
 }
 
-func (s *runStore) Deletion(key types.NamespacedName) (d *shell.Deletion) {
+func (s *runStore) Deletion(key types.NamespacedName) (d *runclient.Deletion) {
 	s.with(key, func(record *runRecord) { d = record.deletion })
 	return d
 }
 
-func (s *runStore) SetDeletion(key types.NamespacedName, d *shell.Deletion) {
+func (s *runStore) SetDeletion(key types.NamespacedName, d *runclient.Deletion) {
 	s.with(key, func(record *runRecord) { record.deletion = d })
 }
 
 // HasControls reports whether a run had fail fast or a parallelism limit in its last reconcile. It
 // decodes nothing and is safe for concurrent use.
 func (r *Reconciler) HasControls(key types.NamespacedName) (has bool) {
-	r.runStates.with(key, func(record *runRecord) { has = record.hasControls })
+	r.store.with(key, func(record *runRecord) { has = record.hasControls })
 	return has
 }
 
 // StepDown drops all that the reconciler remembers, except which children were created. Another leader may
 // change a run, or add children, before the caches show it.
 func (r *Reconciler) StepDown() {
-	s := &r.runStates
+	s := &r.store
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for key, record := range s.records {

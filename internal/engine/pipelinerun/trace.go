@@ -28,7 +28,7 @@ type Done struct {
 	Duration time.Duration // from start to completion
 }
 
-func (r *Reconciler) traceDone(key types.NamespacedName, run *crds.PipelineRun) {
+func (r *Reconciler) traceCompletion(key types.NamespacedName, run *crds.PipelineRun) {
 	if c := run.Succeeded(); r.parts.Trace.Done != nil {
 		r.parts.Trace.Done(Done{
 			Key:      key,

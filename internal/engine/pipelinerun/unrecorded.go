@@ -9,7 +9,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/dag"
-	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/runclient"
 	"millrace/wire"
 )
@@ -67,7 +66,7 @@ func (r *runRecord) dropRecordedChildren(run *crds.PipelineRun) {
 func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 	if owner, ok := run.Controller(); ok && owner.Kind == crds.KindPipelineRun {
 		id := dag.ChildID{Kind: kind, Name: run.Key().Name}
-		r.runStates.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) { record.confirmChild(owner.UID, id) })
+		r.store.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) { record.confirmChild(owner.UID, id) })
 	}
 }
 
@@ -75,12 +74,12 @@ func (r *Reconciler) ChildSeen(kind string, run *wire.Object) {
 // lack such a child if the replica that created it stopped. The methods are safe for concurrent use and do not block.
 type DeletedChildren struct {
 	records  *runStore
-	inFlight *shell.InFlight
+	inFlight *runclient.InFlight
 }
 
 // NewDeletedChildren returns the DeletedChildren of r.
 func NewDeletedChildren(r *Reconciler) DeletedChildren {
-	return DeletedChildren{&r.runStates, &r.inFlight}
+	return DeletedChildren{&r.store, &r.inFlight}
 }
 
 // Record records a child's deletion. It reads only metadata, because the rest may be undecodable.
@@ -89,7 +88,7 @@ func (d DeletedChildren) Record(kind string, run *wire.Object) {
 	if !ok || owner.Kind != crds.KindPipelineRun {
 		return
 	}
-	task, _ := run.Label(runinfo.LabelPipelineTask)
+	task, _ := run.Label(crds.LabelPipelineTask)
 	child := dag.Child{Kind: kind, Name: run.Key().Name, PipelineTask: task}
 	d.records.with(keyInSameNamespace(run.Key(), owner.Name), func(record *runRecord) {
 		record.addChild(owner.UID, child)
@@ -108,7 +107,7 @@ func (d DeletedChildren) Forget(key types.NamespacedName, run types.UID) {
 // that has been deleted counts as failed.
 func (p *Pass) observeUnrecordedChildren(ctx context.Context) error {
 	var unrecorded []createdChild
-	p.r.runStates.with(p.Key, func(record *runRecord) {
+	p.r.store.with(p.Key, func(record *runRecord) {
 		record.dropRecordedChildren(p.Run)
 		unrecorded = slices.Clone(record.unrecorded)
 	})

@@ -17,12 +17,12 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
-	"millrace/reconcile/call"
 )
 
 // A world holds one PipelineRun and its related objects in memory, and applies the planner's actions to them directly.
@@ -98,6 +98,7 @@ func (w *world) observe() planner.Observation {
 		o.Pipeline, o.Lookup.Err, err = find(context.Background(), types.NamespacedName{})
 	} else {
 		o.Pipeline, o.Lookup, err = resolution.Lookup(context.Background(), scope, crds.KindPipeline, ref.ResolverRef, find)
+		o.Lookup.Pinned = o.Lookup.Document != nil // a world stores no pins; the transcripts in testdata/resolvers test them
 	}
 	mustSucceed(err)
 	return o
@@ -111,7 +112,7 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 			o.Definitions.Tasks[name] = check.LocalTask{Err: fmt.Errorf("tasks.tekton.dev %q not found", name)}
 		}
 	}
-	for _, r := range planner.RemoteRefs(p) {
+	for _, r := range p.Remote {
 		o.Definitions.Remote[r.Task] = check.Remote{}
 	}
 	for _, key := range p.Pipelines {
@@ -123,7 +124,7 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	for _, name := range p.Missing {
 		o.Gone[name] = w.deleted[name]
 	}
-	if _, ok := planner.FeatureLookup(p).(planner.ReadProgress); ok { // a world has no steps
+	if _, ok := p.Lookup.(planner.ReadProgress); ok { // a world has no steps
 		o.Progress = map[planner.ProgressKey]planner.Progress{}
 		for _, c := range o.Children {
 			o.Progress[planner.ProgressKeyOf(c)] = planner.Progress{}
@@ -174,7 +175,7 @@ func (w *world) act(o *planner.Observation, p planner.Plan) (refused bool) {
 func (w *world) do(o *planner.Observation, action planner.Action) error {
 	switch a := action.(type) {
 	case planner.PatchMetadata:
-		w.run.Labels, w.run.Annotations = call.Merged(w.run.Labels, a.Labels), call.Merged(w.run.Annotations, a.Annotations)
+		w.run.Labels, w.run.Annotations = collect.Merged(w.run.Labels, a.Labels), collect.Merged(w.run.Annotations, a.Annotations)
 		o.Run = clone(w.run)
 	case planner.PatchStatus:
 		w.statuses++
@@ -196,7 +197,7 @@ func (w *world) do(o *planner.Observation, action planner.Action) error {
 			return nil
 		}
 		c.SpecStatus = a.As
-		c.Cancelled, c.TimedOut = a.As == "" || a.As == crds.PipelineRunSpecStatusCancelled, strings.HasSuffix(a.Message, planner.TimedOutSuffix)
+		c.Cancelled, c.TimedOut = a.As == "" || a.As == crds.PipelineRunSpecStatusCancelled, crds.CancelledByTimeout(a.Message)
 		w.cancelled[a.Name] = a.Message
 	}
 	return nil
@@ -217,7 +218,7 @@ func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMe
 	keep()
 	w.created = append(w.created, meta.Name)
 	w.children = append(w.children, dag.Child{
-		Kind: kind, Name: meta.Name, UID: types.UID(fmt.Sprintf("uid-%d", len(w.created))), PipelineTask: meta.Labels[runinfo.LabelPipelineTask],
+		Kind: kind, Name: meta.Name, UID: types.UID(fmt.Sprintf("uid-%d", len(w.created))), PipelineTask: meta.Labels[crds.LabelPipelineTask],
 	})
 	o.Children = append(o.Children, pointers(w.children[len(w.children)-1:])...)
 	return nil

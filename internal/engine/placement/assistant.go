@@ -64,7 +64,7 @@ func (c Config) Assistant(run *crds.PipelineRun, owner metav1.OwnerReference, cl
 		})
 	}
 	podLabels := labels.Merge(run.Labels, assistantLabels(name))
-	podLabels["tekton.dev/pipelineRun"] = run.Name
+	podLabels[crds.LabelPipelineRun] = run.Name
 	return &appsv1.StatefulSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: run.Namespace, Name: name, Labels: podLabels, OwnerReferences: []metav1.OwnerReference{owner}},

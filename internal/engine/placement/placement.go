@@ -125,3 +125,6 @@ func addPreferredNodeAffinity(affinity *corev1.Affinity, node string) {
 		MatchFields: []corev1.NodeSelectorRequirement{{Key: "metadata.name", Operator: corev1.NodeSelectorOpIn, Values: []string{node}}},
 	}})
 }
+
+// NodeMissing describes a node whose Node object has been deleted. It completes the sentence `node "NAME" …`.
+const NodeMissing = "does not exist"

@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
+// TektonDenial is in the error with which Tekton's validating webhook rejects an object.
 const TektonDenial = `"validation.webhook.pipeline.tekton.dev" denied the request: validation failed`
 
 // MayBeLifted reports whether a rejected create may succeed later with the same object. Examples

@@ -1,12 +1,10 @@
-package call
+package rejection
 
 import (
 	"testing"
 
-	"k8s.io/apimachinery/pkg/types"
-
-	"millrace/internal/engine/rejection"
-	"millrace/reconcile"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // An unreachable admission webhook causes a 500. Unlike other 500s, it counts as a temporary rejection of the request.
@@ -29,9 +27,6 @@ func TestOnlyTektonsValidationIsAPermanentDenial(t *testing.T) {
 	}
 }
 
-func TestStatusWriteThatTektonRejectsIsRetried(t *testing.T) {
-	denial := statusError(400, "BadRequest", "admission webhook "+rejection.TektonDenial+": feature flag enable-cel-in-whenexpression should be set to true")
-	if err := Failed(nil, types.NamespacedName{}, "patch status", denial); reconcile.IsTerminal(err) {
-		t.Errorf("%v is terminal, so the run would hang after the flag is restored", err)
-	}
+func statusError(code int32, reason metav1.StatusReason, message string) error {
+	return &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: code, Reason: reason, Message: message}}
 }

@@ -14,9 +14,6 @@ import (
 	"millrace/crds"
 )
 
-// ClusterResolver is the name of the resolver that reads objects from other namespaces.
-const ClusterResolver = crds.ResolverCluster
-
 // Cluster returns the key of the object that a cluster resolver reference names. As in Tekton, name
 // is required, kind and namespace are optional, and other params are ignored.
 func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName, error) {

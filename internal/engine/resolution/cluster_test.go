@@ -11,7 +11,7 @@ import (
 )
 
 func params(pairs ...string) crds.ResolverRef {
-	ref := crds.ResolverRef{Resolver: resolution.ClusterResolver}
+	ref := crds.ResolverRef{Resolver: crds.ResolverCluster}
 	for i := 0; i < len(pairs); i += 2 {
 		ref.Params = append(ref.Params, crds.Param{Name: pairs[i], Value: crds.NewString(pairs[i+1])})
 	}

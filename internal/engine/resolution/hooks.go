@@ -46,7 +46,7 @@ func IsRemote(resolver string) bool {
 
 // IsCustom reports whether resolver is not built in, and so needs an external controller.
 func IsCustom(resolver string) bool {
-	return resolver != "" && resolver != ClusterResolver && !IsRemote(resolver)
+	return resolver != "" && resolver != crds.ResolverCluster && !IsRemote(resolver)
 }
 
 // A Query is a request for the Task, Pipeline or StepAction that a run refers to.

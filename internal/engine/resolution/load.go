@@ -118,7 +118,7 @@ func getDocument[T any](ctx context.Context, s *Scope, kind string, ref Referenc
 		return data, out, err
 	}
 	switch resolver := ref.Remote.Resolver; {
-	case resolver == ClusterResolver:
+	case resolver == crds.ResolverCluster:
 		return readFromClusterResolver(ctx, s, kind, ref.Remote, find)
 	case s.External != nil && s.External(resolver):
 		return s.readResolutionRequest(ctx, ref.Remote)

@@ -16,8 +16,7 @@ import (
 	"millrace/crds"
 )
 
-// Patience is how long [Read] allows a ResolutionRequest to stay unanswered. It is also the
-// limit for [Load], unless Scope.Timeout is set.
+// Patience is how long an external resolver may leave a ResolutionRequest unanswered, unless Scope.Timeout is set.
 const Patience = 2 * time.Minute
 
 // RequestPath returns the API path of a ResolutionRequest, or of the collection if name is empty.
@@ -65,21 +64,6 @@ func Request(namespace, run string, owner metav1.OwnerReference, ref crds.Resolv
 
 // ErrPending means that no resolver has answered the ResolutionRequest yet.
 var ErrPending = errors.New("no resolver has answered yet")
-
-// Read returns the resolved object and its source. Every error except ErrPending is permanent. An
-// unanswered request fails once it is older than [Patience].
-func Read[T any](request *crds.ResolutionRequest, kind string, now time.Time) (*T, *crds.RefSource, error) {
-	data, err := resolvedData(request, now.Sub(request.CreationTimestamp.Time), Patience)
-	if err != nil {
-		return nil, nil, err
-	}
-	decoded, err := decodeDocument[T](data, kind)
-	if err != nil {
-		return nil, refSourceOf(request.Status), err
-	}
-	new(Scope).setDefaults(decoded.object)
-	return decoded.object, refSourceOf(request.Status), nil
-}
 
 // requestTime returns when the run began to wait for a request. The API server's clock may be
 // behind, so the result is not before the controller reported that the run is resolving.

@@ -26,7 +26,7 @@ func Hold(failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunSta
 	if err != nil {
 		panic(err) // unreachable: a condition has only strings and a time
 	}
-	failed.Annotations = pure.Merged(failed.Annotations, map[string]string{crds.StatusFailedAttempt: string(raw)})
+	failed.Annotations = collect.Merged(failed.Annotations, map[string]string{crds.StatusFailedAttempt: string(raw)})
 	failed.Conditions, failed.CompletionTime = conditions, nil
 	return failed
 }

@@ -1,4 +1,4 @@
-package call
+package runclient
 
 import (
 	"encoding/json"

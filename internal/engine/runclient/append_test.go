@@ -1,4 +1,4 @@
-package call
+package runclient
 
 import (
 	"encoding/json"
@@ -8,9 +8,10 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 )
 
-// Guarantee 3: a status patch contains only the appended list elements, not the whole list.
+// A status patch contains only the appended list elements, not the whole list.
 func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 	before := crds.PipelineRunStatus{ChildReferences: refs[:1], SkippedTasks: []crds.SkippedTask{{Name: "s"}},
@@ -44,7 +45,7 @@ func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 		if err := json.Unmarshal(patched, &got); err != nil {
 			t.Fatal(err)
 		}
-		if !Same(got.Status, after) || got.Unknown != "kept" {
+		if !collect.Same(got.Status, after) || got.Unknown != "kept" {
 			t.Errorf("%s makes %+v", patch, got)
 		}
 	}

@@ -1,20 +1,14 @@
-package call
+package runclient
 
 import (
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"millrace/crds"
 )
 
-// Recorder emits Kubernetes events, like record.EventRecorder. Event must not block.
-type Recorder interface {
-	Event(object runtime.Object, eventType, reason, message string)
-}
-
-// Event returns the Kubernetes event for a run's new Succeeded condition. The type and reason match
+// conditionEvent returns the Kubernetes event for a run's new Succeeded condition. The type and reason match
 // Tekton's, because users filter by them.
-func Event(hadCondition bool, condition crds.Condition) (eventType, reason, message string) {
+func conditionEvent(hadCondition bool, condition crds.Condition) (eventType, reason, message string) {
 	switch {
 	case condition.Status == corev1.ConditionTrue:
 		return corev1.EventTypeNormal, "Succeeded", condition.Message

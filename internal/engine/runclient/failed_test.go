@@ -1,18 +1,20 @@
-package call
+package runclient
 
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/engine/rejection"
 	"millrace/reconcile"
 )
 
-// Guarantee 5: the TaskRun and PipelineRun reconcilers handle a failed write in the same way.
+// The TaskRun and PipelineRun reconcilers handle a failed write in the same way.
 func TestWriteConflictAndNotFoundRequeueWhileOtherErrorsAreReturned(t *testing.T) {
 	runs := schema.GroupResource{Group: "tekton.dev", Resource: "taskruns"}
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
@@ -29,9 +31,9 @@ func TestWriteConflictAndNotFoundRequeueWhileOtherErrorsAreReturned(t *testing.T
 		"bad request":             {err: apierrors.NewBadRequest("no"), ends: "terminal"},
 		"missing RBAC permission": {err: apierrors.NewForbidden(runs, "build", errors.New("no")), ends: "other"},
 	} {
-		var absent Absent
 		gate := reconcile.NewGate()
-		result, err := Stopped(gate, &absent, key, "u1", "patch status", c.err)
+		tracker := &Tracker{Gate: gate, Store: deletions{}}
+		result, err := tracker.WriteFailed(key, "u1", "patch status", c.err)
 		ends := ""
 		switch {
 		case reconcile.IsTerminal(err):
@@ -39,7 +41,7 @@ func TestWriteConflictAndNotFoundRequeueWhileOtherErrorsAreReturned(t *testing.T
 		case err != nil:
 			ends = "other"
 		}
-		wait, _ := absent.Look(key, "u1", time.Now())
+		wait := tracker.DeferIfDeleted(key, "u1")
 		if result != c.result || ends != c.ends || gate.InDoubt(key) != c.doubt || (wait > 0) != c.absent {
 			t.Errorf("%s: %+v, %v; in doubt %t, absent for %s", what, result, err, gate.InDoubt(key), wait)
 		}
@@ -50,13 +52,49 @@ func TestWriteConflictAndNotFoundRequeueWhileOtherErrorsAreReturned(t *testing.T
 func TestOversizedStatusIsRecomputedOnlyOnce(t *testing.T) {
 	var known error
 	tooLarge := apierrors.NewRequestEntityTooLargeError("etcdserver: request is too large")
-	if again, err := Judged(&known, errors.New("connection reset")); again || err == nil || known != nil {
+	if again, err := KeepStoreError(&known, errors.New("connection reset")); again || err == nil || known != nil {
 		t.Errorf("transient error: got %t, %v, %v", again, err, known)
 	}
-	if again, err := Judged(&known, tooLarge); !again || err != nil || known != tooLarge { //nolint:errorlint // the test checks the error's identity
+	if again, err := KeepStoreError(&known, tooLarge); !again || err != nil || known != tooLarge { //nolint:errorlint // the test checks the error's identity
 		t.Errorf("the first: %t %v %v", again, err, known)
 	}
-	if again, err := Judged(&known, tooLarge); again || err == nil {
+	if again, err := KeepStoreError(&known, tooLarge); again || err == nil {
 		t.Errorf("the second: %t %v", again, err)
 	}
 }
+
+func TestStatusWriteThatTektonRejectsIsRetried(t *testing.T) {
+	denial := apierrors.NewBadRequest("admission webhook " + rejection.TektonDenial + ": feature flag enable-cel-in-whenexpression should be set to true")
+	if err := wrapWriteError(nil, types.NamespacedName{}, "patch status", denial); reconcile.IsTerminal(err) {
+		t.Errorf("%v is terminal, so the run would hang after the flag is restored", err)
+	}
+}
+
+// After a NotFound response, the run is skipped for AbsentFor, so that its delete event can arrive. If no event arrives,
+// the next reconcile reads the run from the API server. A recreated run with the same name is not affected.
+func TestDeletedRunInStaleCacheIsSkippedThenRechecked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		key, store := types.NamespacedName{Namespace: "ci", Name: "build"}, deletions{}
+		tracker := &Tracker{Gate: reconcile.NewGate(), Store: store}
+		tracker.markDeleted(key, "u1")
+		time.Sleep(AbsentFor / 2)
+		if wait := tracker.DeferIfDeleted(key, "u1"); wait != AbsentFor/2 || tracker.Gate.InDoubt(key) {
+			t.Errorf("after half the time, the wait is %s, want %s without a read", wait, AbsentFor/2)
+		}
+		time.Sleep(AbsentFor / 2)
+		if wait := tracker.DeferIfDeleted(key, "u1"); wait != 0 || !tracker.Gate.InDoubt(key) {
+			t.Errorf("after the whole time, the wait is %s, want a read from the API server", wait)
+		}
+		tracker.markDeleted(key, "u1")
+		if wait := tracker.DeferIfDeleted(key, "u2"); wait != 0 || store[key] != nil {
+			t.Errorf("for a recreated run, the wait is %s and the record %v, want neither", wait, store[key])
+		}
+	})
+}
+
+// deletions is a Store in a map.
+type deletions map[types.NamespacedName]*Deletion
+
+func (d deletions) Deletion(key types.NamespacedName) *Deletion { return d[key] }
+
+func (d deletions) SetDeletion(key types.NamespacedName, deletion *Deletion) { d[key] = deletion }

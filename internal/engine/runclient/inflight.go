@@ -1,4 +1,4 @@
-package shell
+package runclient
 
 import (
 	"errors"
@@ -11,9 +11,6 @@ import (
 
 	"millrace/crds"
 )
-
-// AnyRun is a wildcard UID for [InFlight.Invalidate]. It matches every run that has the given namespace and name.
-const AnyRun types.UID = ""
 
 // InFlight keeps a reconcile from repeating the work of a run that has just completed or been deleted. Reconcilers remember in
 // memory which work they have started for a run. A watch handler frees that record when the run completes or is deleted, so a
@@ -57,7 +54,7 @@ func (f *InFlight) Invalidate(key types.NamespacedName, run types.UID) {
 func (f *InFlight) Check(key types.NamespacedName, run types.UID) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if runs := f.invalidated[key]; !slices.Contains(runs, run) && !slices.Contains(runs, AnyRun) {
+	if !slices.Contains(f.invalidated[key], run) {
 		return nil
 	}
 	return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: "runs"}, key.Name,

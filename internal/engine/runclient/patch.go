@@ -1,4 +1,4 @@
-package call
+package runclient
 
 import (
 	"bytes"
@@ -10,12 +10,7 @@ import (
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	"k8s.io/apimachinery/pkg/api/equality"
-
-	"millrace/internal/base/collect"
 )
-
-// Same reports whether two statuses have the same JSON encoding.
-func Same[T any](a, b T) bool { return pure.Same(a, b) }
 
 // StatusPatch returns a JSON merge patch (RFC 7386) with a resourceVersion precondition. It skips
 // unchanged fields and does not diff lists, so that a large PipelineRun is cheap to patch.
@@ -124,23 +119,9 @@ func diffJSON(before, after []byte) ([]byte, error) {
 	}
 }
 
-// Missing returns the entries of from whose keys are not in existing.
-func Missing(from, existing map[string]string) map[string]string {
-	out := map[string]string{}
-	for key, value := range from {
-		if _, ok := existing[key]; !ok {
-			out[key] = value
-		}
-	}
-	return out
-}
-
-// Merged returns a new map with the entries of base and overrides.
-func Merged(base, overrides map[string]string) map[string]string { return pure.Merged(base, overrides) }
-
-// MetadataPatch returns a merge patch that adds labels and annotations. The patch has a
+// metadataPatch returns a merge patch that adds labels and annotations. The patch has a
 // resourceVersion precondition.
-func MetadataPatch(labels, annotations map[string]string, resourceVersion string) ([]byte, error) {
+func metadataPatch(labels, annotations map[string]string, resourceVersion string) ([]byte, error) {
 	metadata := map[string]any{"resourceVersion": resourceVersion}
 	if len(labels) > 0 {
 		metadata["labels"] = labels

@@ -1,4 +1,4 @@
-package call
+package runclient
 
 import (
 	"encoding/json"
@@ -7,9 +7,10 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 )
 
-// Guarantee 3: a status patch contains only the changed fields, with null for removed fields.
+// A status patch contains only the changed fields, with null for removed fields.
 func TestStatusPatchHoldsOnlyChanges(t *testing.T) {
 	before := crds.TaskRunStatus{PodName: "a", Annotations: map[string]string{"kept": "1", "gone": "2"}}
 	after := crds.TaskRunStatus{PodName: "b", Annotations: map[string]string{"kept": "1"}}
@@ -20,7 +21,7 @@ func TestStatusPatchHoldsOnlyChanges(t *testing.T) {
 	if want := `{"metadata":{"resourceVersion":"7"},"status":{"annotations":{"gone":null},"podName":"b"}}`; string(patch) != want {
 		t.Errorf("patch %s, want %s", patch, want)
 	}
-	if Same(before, after) || !Same(before, before) {
+	if collect.Same(before, after) || !collect.Same(before, before) {
 		t.Error("Same does not distinguish equal from different statuses")
 	}
 }
@@ -60,10 +61,10 @@ func TestApplyingAStatusPatchToTheOldStatusGivesTheNewStatus(t *testing.T) {
 			if err := json.Unmarshal(patched, &got); err != nil {
 				t.Fatal(err)
 			}
-			if !Same(got.Status, after) || got.Unknown != "kept" {
+			if !collect.Same(got.Status, after) || got.Unknown != "kept" {
 				t.Errorf("from %d to %d by %s: %+v", i, k, patch, got)
 			}
-			if !Same(statuses[i], before) || !Same(statuses[k], after) {
+			if !collect.Same(statuses[i], before) || !collect.Same(statuses[k], after) {
 				t.Fatalf("from %d to %d: the statuses were changed", i, k)
 			}
 		}
@@ -71,7 +72,7 @@ func TestApplyingAStatusPatchToTheOldStatusGivesTheNewStatus(t *testing.T) {
 }
 
 func TestMetadataPatchOmitsEmptyMaps(t *testing.T) {
-	patch, err := MetadataPatch(map[string]string{"a": "b"}, nil, "7")
+	patch, err := metadataPatch(map[string]string{"a": "b"}, nil, "7")
 	if err != nil {
 		t.Fatal(err)
 	}

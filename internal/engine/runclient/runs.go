@@ -1,4 +1,4 @@
-package shell
+package runclient
 
 import (
 	"context"
@@ -12,8 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/beside"
+	"millrace/internal/engine/rejection"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -87,7 +89,7 @@ func (s *Runs[T, R]) readUndecodable(key types.NamespacedName, reason error) (ru
 
 // PatchMetadata adds labels and annotations on the API server, and updates run to match.
 func (s *Runs[T, R]) PatchMetadata(ctx context.Context, key types.NamespacedName, run R, labels, annotations map[string]string) error {
-	patch, err := call.MetadataPatch(labels, annotations, run.GetResourceVersion())
+	patch, err := metadataPatch(labels, annotations, run.GetResourceVersion())
 	if err != nil {
 		return err
 	}
@@ -97,8 +99,8 @@ func (s *Runs[T, R]) PatchMetadata(ctx context.Context, key types.NamespacedName
 	}
 	s.Gate.Wrote(key, s.Cache, version)
 	run.SetResourceVersion(version)
-	run.SetLabels(call.Merged(run.GetLabels(), labels))
-	run.SetAnnotations(call.Merged(run.GetAnnotations(), annotations))
+	run.SetLabels(collect.Merged(run.GetLabels(), labels))
+	run.SetAnnotations(collect.Merged(run.GetAnnotations(), annotations))
 	return nil
 }
 
@@ -109,7 +111,7 @@ func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, co
 		if !had && after.IsDone() { // emit Started even for a run that fails immediately, because tools wait for that event
 			s.Event(after, corev1.EventTypeNormal, "Started", "")
 		}
-		eventType, reason, message := call.Event(had, after.Succeeded())
+		eventType, reason, message := conditionEvent(had, after.Succeeded())
 		s.Event(after, eventType, reason, message)
 	}
 	if !before.HasStarted() && after.HasStarted() {
@@ -127,7 +129,7 @@ func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, co
 
 // ActionFailed is like WriteFailed. If a webhook is missing, it also says so in an Event, because the run's status may be the write that fails.
 func (s *Runs[T, R]) ActionFailed(key types.NamespacedName, run R, verb string, err error) (reconcile.Result, error) {
-	if call.WebhookAway(err) {
+	if rejection.WebhookAway(err) {
 		s.Event(run, corev1.EventTypeWarning, "WriteBlocked", fmt.Sprintf("cannot %s: %v", verb, err))
 	}
 	return s.WriteFailed(key, run.GetUID(), verb, err)

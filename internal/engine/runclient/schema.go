@@ -1,4 +1,4 @@
-package call
+package runclient
 
 import (
 	"errors"
@@ -14,7 +14,7 @@ import (
 var addedByTektonsWebhook = regexp.MustCompile(`^(status\.(podName|source|refSource|taskSpec\.(steps|sidecars)\[\d+\]\.name)|` +
 	`spec\.(taskRunSpecs\[\d+\]\.)?(step|sidecar)Specs\[\d+\]\.computeResources)$`)
 
-// asWebhookOutage turns a "required field" error into a retryable one (see WebhookAway) if Tekton's webhook should
+// asWebhookOutage turns a "required field" error into a retryable one (see rejection.WebhookAway) if Tekton's webhook should
 // have added the field. This happens in the first seconds after that webhook is installed, while its configuration has
 // no rules. It also happens if the webhook has been deleted and Tekton's CRDs are still installed.
 func asWebhookOutage(err error) error {

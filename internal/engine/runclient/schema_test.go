@@ -1,4 +1,4 @@
-package call
+package runclient
 
 import (
 	"encoding/json"
@@ -12,6 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest/fake"
+
+	"millrace/internal/engine/rejection"
+	"millrace/reconcile/call"
 )
 
 func TestWriteIsRetriedIfItLacksOnlyWhatTektonsWebhookAdds(t *testing.T) {
@@ -29,7 +32,7 @@ func TestWriteIsRetriedIfItLacksOnlyWhatTektonsWebhookAdds(t *testing.T) {
 			StatusCode: int(status.Code), Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(string(body))),
 		}}
 		_, err = Write(t.Context(), client.Post(), []byte("{}"))
-		if WebhookAway(err) != retried || Unstorable(err) == retried || !strings.Contains(err.Error(), path) {
+		if rejection.WebhookAway(err) != retried || call.Unstorable(err) == retried || !strings.Contains(err.Error(), path) {
 			t.Errorf("without %s: got %v, want retried=%t", path, err, retried)
 		}
 	}

@@ -1,6 +1,4 @@
-// Package shell holds the API reads and writes that the TaskRun and PipelineRun reconcilers
-// share. [Runs] reads and patches the run itself, and [Tracker] handles a stale cache.
-package shell
+package runclient
 
 import (
 	"time"
@@ -9,12 +7,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/reconcile"
-	"millrace/reconcile/call"
 )
+
+// AbsentFor is how long to skip a run that is deleted but still cached. If the delete event has not
+// arrived by then, the run is checked again.
+const AbsentFor = 10 * time.Second
 
 // A Tracker records which cached runs are stale or already deleted on the API server.
 type Tracker struct {
-	Gate  call.Gate
+	Gate  Gate
 	Cache reconcile.Cache
 	Known func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 	Store Store
@@ -35,7 +36,7 @@ type Store interface {
 
 func (t *Tracker) markDeleted(key types.NamespacedName, uid types.UID) {
 	if uid != "" { // an empty UID means that the run is not cached, so no stale copy needs to be skipped
-		t.Store.SetDeletion(key, &Deletion{uid, time.Now().Add(call.AbsentFor)})
+		t.Store.SetDeletion(key, &Deletion{uid, time.Now().Add(AbsentFor)})
 	}
 }
 
@@ -68,9 +69,15 @@ func (t *Tracker) NotObserved(key types.NamespacedName, uid types.UID) reconcile
 }
 
 // WriteFailed returns the result of a reconcile whose write failed. verb names the write.
+// A Conflict requeues the run, NotFound marks it as deleted, and any other error is returned.
 func (t *Tracker) WriteFailed(key types.NamespacedName, uid types.UID, verb string, err error) (reconcile.Result, error) {
-	if apierrors.IsNotFound(err) {
+	switch {
+	case apierrors.IsConflict(err):
+		return reconcile.Result{Requeue: true}, nil
+	case apierrors.IsNotFound(err):
 		t.markDeleted(key, uid)
+		return reconcile.Result{RequeueAfter: AbsentFor}, nil
+	default:
+		return reconcile.Result{}, wrapWriteError(t.Gate, key, verb, err)
 	}
-	return call.Stopped(t.Gate, new(call.Absent), key, uid, verb, err) // Stopped notes deletions in a call.Absent, which is not needed here: t.Store has them
 }

@@ -17,6 +17,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/beside"
 	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/rejection"
+	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/reconcile"
@@ -25,7 +27,7 @@ import (
 
 // act performs a plan's actions in order and then its read, and stops at the first failure.
 // replan is true if a response changed the observation, so that the caller must plan again.
-func (p *Pass) act(ctx context.Context, next plan.Plan) (replan bool, result reconcile.Result, err error) {
+func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result reconcile.Result, err error) {
 	for _, action := range next.Actions {
 		replan, err = p.perform(ctx, action)
 		if err != nil {
@@ -40,8 +42,8 @@ func (p *Pass) act(ctx context.Context, next plan.Plan) (replan bool, result rec
 		}
 	}
 	switch {
-	case len(next.Lookups) > 0:
-		return true, result, p.LookUpImages(ctx, next.Lookups)
+	case len(next.Images) > 0:
+		return true, result, p.LookUpImages(ctx, next.Images)
 	case next.ReadLog:
 		return true, result, p.readResultsLog(ctx)
 	case next.Inquire:
@@ -54,41 +56,41 @@ func (p *Pass) act(ctx context.Context, next plan.Plan) (replan bool, result rec
 	}
 }
 
-func (p *Pass) perform(ctx context.Context, action plan.Action) (replan bool, err error) {
+func (p *Pass) perform(ctx context.Context, action planner.Action) (replan bool, err error) {
 	switch a := action.(type) {
-	case plan.PatchMetadata:
-		return call.Judged(&p.StoreErr, p.r.runClient.PatchMetadata(ctx, p.Key, p.Run, a.Labels, a.Annotations))
-	case plan.PatchStatus:
-		return call.Judged(&p.StoreErr, p.patchStatus(ctx, a))
-	case plan.CreatePod:
+	case planner.PatchMetadata:
+		return runclient.KeepStoreError(&p.StoreErr, p.r.runClient.PatchMetadata(ctx, p.Key, p.Run, a.Labels, a.Annotations))
+	case planner.PatchStatus:
+		return runclient.KeepStoreError(&p.StoreErr, p.patchStatus(ctx, a))
+	case planner.CreatePod:
 		if replan, err := p.BeforePodStarts(ctx, a.Pod); replan || err != nil {
 			return replan, err
 		}
 		return p.createPod(ctx, a.Pod)
-	case plan.MarkPodReady:
+	case planner.MarkPodReady:
 		return false, p.releasePod(ctx, a)
-	case plan.RefreshPod:
+	case planner.RefreshPod:
 		return false, p.touchPod(ctx, a)
-	case plan.CreateClaim:
+	case planner.CreateClaim:
 		return p.createClaim(ctx, a.Claim)
-	case plan.FindClaim:
+	case planner.FindClaim:
 		return p.checkClaimExists(ctx, a.Name)
-	case plan.CreateRequest:
+	case planner.CreateRequest:
 		return p.createResolutionRequest(ctx, a.Request)
-	case plan.DeletePod:
+	case planner.DeletePod:
 		version, err := p.deletePod(ctx, a)
 		if apierrors.IsConflict(err) {
 			p.r.parts.Gate.Doubt(p.Key) // bypass the stale cache in the next reconcile, because it may take long to catch up
 		}
 		p.WrotePod(version)
 		return false, err
-	case plan.StopPod:
+	case planner.StopPod:
 		version, err := p.API.StopPod(ctx, p.Named(a.Name), a.UID)
 		p.WrotePod(version)
 		return false, err
-	case plan.UnblockPod:
+	case planner.UnblockPod:
 		return p.unblockPod(ctx, a)
-	case plan.FallBack:
+	case planner.FallBack:
 		p.fallBackToInitContainer(ctx, a)
 		return false, nil
 	case Action:
@@ -98,40 +100,37 @@ func (p *Pass) perform(ctx context.Context, action plan.Action) (replan bool, er
 	}
 }
 
-func describeAction(action plan.Action) string {
+func describeAction(action planner.Action) string {
 	switch action.(type) {
-	case plan.PatchMetadata:
+	case planner.PatchMetadata:
 		return "patch metadata of TaskRun"
-	case plan.PatchStatus:
+	case planner.PatchStatus:
 		return "patch status of TaskRun"
-	case plan.CreatePod:
+	case planner.CreatePod:
 		return "create pod"
-	case plan.CreateClaim:
+	case planner.CreateClaim:
 		return "create PersistentVolumeClaim"
-	case plan.FindClaim:
+	case planner.FindClaim:
 		return "look for PersistentVolumeClaim"
-	case plan.CreateRequest:
+	case planner.CreateRequest:
 		return "create ResolutionRequest"
-	case plan.DeletePod:
+	case planner.DeletePod:
 		return "delete pod"
-	case plan.MarkPodReady:
+	case planner.MarkPodReady:
 		return "mark pod ready"
-	case plan.RefreshPod:
+	case planner.RefreshPod:
 		return "refresh pod"
-	case plan.StopPod:
+	case planner.StopPod:
 		return "stop pod"
-	case plan.UnblockPod:
+	case planner.UnblockPod:
 		return "check the other pods of the coscheduling group"
 	default:
 		return action.String()
 	}
 }
 
-func (p *Pass) unblockPod(ctx context.Context, a plan.UnblockPod) (replan bool, err error) {
-	if p.API.Core == nil {
-		return false, nil
-	}
-	recreate, err := coschedule.Unblock(ctx, p.API.Core, p.Pod)
+func (p *Pass) unblockPod(ctx context.Context, a planner.UnblockPod) (replan bool, err error) {
+	recreate, err := coschedule.Unblock(ctx, p.API.Core(), p.Pod)
 	if !recreate {
 		return false, err
 	}
@@ -163,7 +162,7 @@ func (p *Pass) RereadPod(ctx context.Context) error {
 	return nil
 }
 
-func (p *Pass) deletePod(ctx context.Context, a plan.DeletePod) (resourceVersion string, err error) {
+func (p *Pass) deletePod(ctx context.Context, a planner.DeletePod) (resourceVersion string, err error) {
 	if err := p.confirmRunUnchanged(ctx); err != nil {
 		return "", err
 	}
@@ -184,7 +183,7 @@ func (p *Pass) confirmRunUnchanged(ctx context.Context) error {
 	return nil
 }
 
-func (p *Pass) patchStatus(ctx context.Context, action plan.PatchStatus) error {
+func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) error {
 	sent := beside.WithContainerTimes(p.Run, action.Status)
 	if beside.RejectsStartTime(p.Run) {
 		sent.StartTime = nil
@@ -206,7 +205,7 @@ func (p *Pass) patchStatus(ctx context.Context, action plan.PatchStatus) error {
 }
 
 func (p *Pass) writeStatus(ctx context.Context, newStatus crds.TaskRunStatus) (version string, _ error) {
-	patch, err := call.StatusPatch(p.Run.Status, newStatus, p.Run.ResourceVersion)
+	patch, err := runclient.StatusPatch(p.Run.Status, newStatus, p.Run.ResourceVersion)
 	if err != nil {
 		return "", err
 	}
@@ -231,7 +230,7 @@ func (p *Pass) createPod(ctx context.Context, pod *corev1.Pod) (replan bool, err
 		p.WrotePod(created.ResourceVersion)
 		p.Pod = created
 		if p.imageVolumeErr != nil {
-			p.fallBackToInitContainer(ctx, plan.FallBack{Because: p.imageVolumeErr.Error()})
+			p.fallBackToInitContainer(ctx, planner.FallBack{Because: p.imageVolumeErr.Error()})
 		}
 		if status.NeedsReadyAnnotation(created) {
 			return false, p.markPodReady(ctx, created.Name, created.UID)
@@ -239,7 +238,7 @@ func (p *Pass) createPod(ctx context.Context, pod *corev1.Pod) (replan bool, err
 		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, p.RereadPod(ctx)
-	case call.IsAnswer(err), call.WebhookAway(err):
+	case call.IsAnswer(err), rejection.WebhookAway(err):
 		p.rejected = currentAttempt(p.Run)
 		if readErr := p.RereadPod(ctx); readErr != nil {
 			return false, readErr
@@ -256,7 +255,7 @@ func (p *Pass) createPod(ctx context.Context, pod *corev1.Pod) (replan bool, err
 // recordRejectedPod prepares the next plan. That plan tries a simpler pod, if there is one.
 func (p *Pass) recordRejectedPod(pod *corev1.Pod, err error) {
 	switch {
-	case p.MayFallBack && status.UsesImageVolume(pod) && plan.MayRejectImageVolume(err):
+	case p.MayFallBack && status.UsesImageVolume(pod) && planner.MayRejectImageVolume(err):
 		p.ImageVolume, p.imageVolumeErr = false, err
 	case !slices.ContainsFunc(p.r.features, func(f Feature) bool { return f.Rejected != nil && f.Rejected(p, pod, err) }):
 		p.CreateErr = err
@@ -273,12 +272,12 @@ func (p *Pass) createClaim(ctx context.Context, claim *corev1.PersistentVolumeCl
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
-	case call.IsAnswer(err), call.WebhookAway(err):
+	case call.IsAnswer(err), rejection.WebhookAway(err):
 		exists, readErr := p.API.HasClaim(ctx, types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name})
 		if readErr != nil || exists {
 			return false, readErr
 		}
-		p.CreateErr = &plan.ClaimError{Name: claim.Name, Err: err}
+		p.CreateErr = &planner.ClaimError{Name: claim.Name, Err: err}
 		return true, nil
 	default:
 		return false, err
@@ -305,7 +304,7 @@ func (p *Pass) createResolutionRequest(ctx context.Context, request *crds.Resolu
 		p.CreateErr = apierrors.NewConflict(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name,
 			errors.New("an earlier run's ResolutionRequest is still being deleted"))
 		return true, nil
-	case call.IsAnswer(err), call.WebhookAway(err):
+	case call.IsAnswer(err), rejection.WebhookAway(err):
 		p.CreateErr = fmt.Errorf("create ResolutionRequest %q: %w", request.Name, err)
 		return true, nil
 	default:
@@ -313,7 +312,7 @@ func (p *Pass) createResolutionRequest(ctx context.Context, request *crds.Resolu
 	}
 }
 
-func (p *Pass) fallBackToInitContainer(ctx context.Context, a plan.FallBack) {
+func (p *Pass) fallBackToInitContainer(ctx context.Context, a planner.FallBack) {
 	klog.FromContext(ctx).Info("A pod cannot get the entrypoint binary from an image volume; new pods will temporarily use an init container",
 		"because", a.Because, "for", initContainerFallbackPeriod)
 	namespace := p.Key.Namespace

@@ -98,5 +98,5 @@ func someActions() taskspec.Actions {
 }
 
 func (c Config) taskConfig(run *crds.TaskRun) taskspec.Config {
-	return c.planConfig(workspace.Config{DefaultBinding: c.WorkspaceBinding, ClaimName: placement.ClaimName}).Task
+	return c.plannerConfig(workspace.Config{DefaultBinding: c.WorkspaceBinding, ClaimName: placement.ClaimName}).Task
 }

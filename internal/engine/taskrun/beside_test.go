@@ -16,7 +16,7 @@ func TestContainerThatNeverStartedBesideTektonIsStoredWithTheEpoch(t *testing.T)
 	lost := crds.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown"}}
 	o := passFor(w.reconciler(), w.run())
 	next := crds.TaskRunStatus{Steps: []crds.StepState{{ContainerState: lost}}, Sidecars: []crds.SidecarState{{ContainerState: lost}}}
-	if err := o.patchStatus(t.Context(), plan.PatchStatus{Status: next}); err != nil {
+	if err := o.patchStatus(t.Context(), planner.PatchStatus{Status: next}); err != nil {
 		t.Fatal(err)
 	}
 	stored := w.run().Status

@@ -17,53 +17,56 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/reconcile/call"
 )
 
-// APIClient implements Client with a REST client. It ignores Retry-After and never retries, because
-// a retry would block a worker; the work queue applies the backoff.
-type APIClient struct {
-	tektonClient rest.Interface
-	coreClient   rest.Interface
+// Client makes this package's API calls. They are idempotent and return apimachinery API errors.
+type Client interface {
+	runclient.Client
+
+	GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error)
+	GetServiceAccount(ctx context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error)
+	GetSecret(ctx context.Context, key types.NamespacedName) (*corev1.Secret, error)
+	// ReadLog returns at most limit bytes of a container's log.
+	ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error)
+	// Warning returns the latest warning event for the object with this UID, or "".
+	Warning(ctx context.Context, namespace string, uid types.UID) (string, error)
+	// PatchTaskRun and PatchTaskRunStatus apply a JSON merge patch.
+	PatchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
+	PatchTaskRunStatus(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
+	// CreatePod returns the pod as the API server stored it.
+	CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error)
+	// HasClaim reports whether the PVC exists and is not being deleted.
+	HasClaim(ctx context.Context, key types.NamespacedName) (bool, error)
+	// DeletePod deletes the pod if it has this UID; a missing or replaced pod is not an error. If
+	// version is set, a changed or replaced pod is a conflict. DeletePod returns a resource version
+	// only if the pod is still terminating.
+	DeletePod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) (resourceVersion string, err error)
+	// StopPod stops the containers and keeps the pod. It ignores a missing or replaced pod.
+	StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
+	// MarkPodReady sets the tekton.dev/ready annotation if the pod still has this UID.
+	MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (resourceVersion string, err error)
+	// PatchPod applies a JSON merge patch and returns the pod as the API server stored it.
+	// It returns NotFound for a missing pod and Conflict for a changed one.
+	PatchPod(ctx context.Context, key types.NamespacedName, patch []byte) (*corev1.Pod, error)
+	// DiscardPod deletes the pod without a grace period, if it has this UID and resource version. Its errors are those of PatchPod.
+	DiscardPod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) error
+	// GetBoundVolume returns the PersistentVolume of a PVC, or an empty one if the PVC is not bound.
+	GetBoundVolume(ctx context.Context, claim types.NamespacedName) (*corev1.PersistentVolume, error)
+	// MergeRequestStatus applies a JSON merge patch to the status of a ResolutionRequest.
+	MergeRequestStatus(ctx context.Context, key types.NamespacedName, patch []byte) error
 }
+
+// APIClient implements Client with REST calls. Like the client that it embeds, it never retries.
+type APIClient struct{ runclient.APIClient }
 
 var _ Client = (*APIClient)(nil)
 
 // NewAPIClient returns an APIClient for tekton.dev/v1 and the core group. core may use protobuf.
 func NewAPIClient(tekton rest.Interface, core typedcorev1.CoreV1Interface) *APIClient {
-	return &APIClient{tektonClient: tekton, coreClient: core.RESTClient()}
-}
-
-// GetTaskRun reads a TaskRun.
-func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
-	return call.Get[crds.TaskRun](ctx, c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name), crds.KindTaskRun)
-}
-
-// GetTask reads a Task.
-func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
-	return call.Get[crds.Task](ctx, c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourceTasks).Name(key.Name), crds.KindTask)
-}
-
-// GetStepAction reads a StepAction, which has a different API version from the other kinds.
-func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName) (*crds.StepAction, error) {
-	return call.Get[crds.StepAction](ctx, c.tektonClient.Get().AbsPath("apis", crds.Group, crds.VersionStepActions,
-		"namespaces", key.Namespace, crds.ResourceStepActions, key.Name), crds.KindStepAction)
-}
-
-// GetRequest reads a ResolutionRequest.
-func (c *APIClient) GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
-	return call.Get[crds.ResolutionRequest](ctx, c.tektonClient.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
-}
-
-// CreateRequest creates a ResolutionRequest.
-func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error {
-	raw, err := json.Marshal(request)
-	if err != nil {
-		return fmt.Errorf("encode ResolutionRequest: %w", err)
-	}
-	_, err = call.Write(ctx, c.tektonClient.Post().AbsPath(resolution.RequestPath(request.Namespace, "")).SetHeader("Content-Type", "application/json"), raw)
-	return err
+	return &APIClient{runclient.NewAPIClient(tekton, core.RESTClient())}
 }
 
 // PatchTaskRun patches a TaskRun's metadata or spec.
@@ -77,38 +80,38 @@ func (c *APIClient) PatchTaskRunStatus(ctx context.Context, key types.Namespaced
 }
 
 func (c *APIClient) patchTaskRun(ctx context.Context, key types.NamespacedName, patch []byte, subresource ...string) (string, error) {
-	return call.Write(ctx, c.tektonClient.Patch(types.MergePatchType).Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name).
+	return runclient.Write(ctx, c.Tekton().Patch(types.MergePatchType).Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name).
 		SubResource(subresource...), patch)
 }
 
 // GetPod reads a pod.
 func (c *APIClient) GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
-	return pod, c.podRequest(c.coreClient.Get(), key).Do(ctx).Into(pod)
+	return pod, c.podRequest(c.Core().Get(), key).Do(ctx).Into(pod)
 }
 
 // GetServiceAccount reads a ServiceAccount.
 func (c *APIClient) GetServiceAccount(ctx context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error) {
 	account := &corev1.ServiceAccount{}
-	return account, c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("serviceaccounts").Name(key.Name).Do(ctx).Into(account)
+	return account, c.Core().Get().MaxRetries(0).Namespace(key.Namespace).Resource("serviceaccounts").Name(key.Name).Do(ctx).Into(account)
 }
 
 // GetSecret reads a Secret.
 func (c *APIClient) GetSecret(ctx context.Context, key types.NamespacedName) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
-	return secret, c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
+	return secret, c.Core().Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
 }
 
 // ReadLog reads a container's log.
 func (c *APIClient) ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error) {
-	return call.Body(c.podRequest(c.coreClient.Get(), pod).SubResource("log").Param("container", container).
+	return call.Body(c.podRequest(c.Core().Get(), pod).SubResource("log").Param("container", container).
 		Param("limitBytes", strconv.FormatInt(limit, 10)).Do(ctx))
 }
 
 // Warning returns the latest warning event for an object.
 func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID) (string, error) {
 	events := &corev1.EventList{}
-	err := c.coreClient.Get().MaxRetries(0).Namespace(namespace).Resource("events").
+	err := c.Core().Get().MaxRetries(0).Namespace(namespace).Resource("events").
 		Param("fieldSelector", "involvedObject.uid="+string(uid)+",type="+corev1.EventTypeWarning).Do(ctx).Into(events)
 	if err != nil || len(events.Items) == 0 {
 		return "", err
@@ -132,7 +135,7 @@ func eventTime(e corev1.Event) time.Time {
 // CreatePod creates a pod. If the pod is large, a second request shortens its managedFields.
 func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
 	created := &corev1.Pod{}
-	err := c.coreClient.Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
+	err := c.Core().Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Body(pod).Do(ctx).Into(created)
 	if err == nil {
 		c.disownImmutableFields(ctx, created)
 	}
@@ -142,7 +145,7 @@ func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod
 // HasClaim reports whether a PVC exists and is not being deleted.
 func (c *APIClient) HasClaim(ctx context.Context, key types.NamespacedName) (bool, error) {
 	claim := &corev1.PersistentVolumeClaim{}
-	err := c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
+	err := c.Core().Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
 	if apierrors.IsNotFound(err) {
 		return false, nil
 	}
@@ -152,18 +155,13 @@ func (c *APIClient) HasClaim(ctx context.Context, key types.NamespacedName) (boo
 	return claim.DeletionTimestamp == nil, nil
 }
 
-// CreateClaim creates a PersistentVolumeClaim.
-func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	return c.coreClient.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
-}
-
 // DeletePod deletes a pod with the grace period from the pod's spec.
 func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) (string, error) {
 	options := &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &uid}}
 	if version != "" {
 		options.Preconditions.ResourceVersion = &version
 	}
-	result := c.podRequest(c.coreClient.Delete(), key).Body(options).Do(ctx)
+	result := c.podRequest(c.Core().Delete(), key).Body(options).Do(ctx)
 	if err := result.Error(); version != "" && apierrors.IsConflict(err) {
 		return "", err
 	}
@@ -172,25 +170,25 @@ func (c *APIClient) DeletePod(ctx context.Context, key types.NamespacedName, uid
 
 // StopPod lowers activeDeadlineSeconds, so the kubelet kills the containers and keeps the logs.
 func (c *APIClient) StopPod(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
-	return c.patchPod(ctx, key, map[string]any{
+	return c.patchPodIfExists(ctx, key, map[string]any{
 		"metadata": map[string]any{"uid": uid},
 		"spec":     map[string]any{"activeDeadlineSeconds": layout.StopDeadline},
 	})
 }
 
-// MarkPodReady implements ReadyMarker.
+// MarkPodReady sets the annotation tekton.dev/ready.
 func (c *APIClient) MarkPodReady(ctx context.Context, key types.NamespacedName, uid types.UID) (string, error) {
-	return c.patchPod(ctx, key, map[string]any{
-		"metadata": map[string]any{"uid": uid, "annotations": map[string]string{layout.AnnotationReady: layout.ReadyValue}},
+	return c.patchPodIfExists(ctx, key, map[string]any{
+		"metadata": map[string]any{"uid": uid, "annotations": map[string]string{crds.AnnotationReady: crds.ReadyValue}},
 	})
 }
 
-func (c *APIClient) patchPod(ctx context.Context, key types.NamespacedName, mergePatch map[string]any) (string, error) {
+func (c *APIClient) patchPodIfExists(ctx context.Context, key types.NamespacedName, mergePatch map[string]any) (string, error) {
 	patch, err := json.Marshal(mergePatch)
 	if err != nil {
 		return "", fmt.Errorf("encode patch: %w", err)
 	}
-	result := c.podRequest(c.coreClient.Patch(types.MergePatchType), key).Body(patch).Do(ctx)
+	result := c.podRequest(c.Core().Patch(types.MergePatchType), key).Body(patch).Do(ctx)
 	if err := result.Error(); apierrors.IsConflict(err) {
 		return "", err // report the conflict: the patch was not applied, and the pod may still need it
 	}
@@ -210,36 +208,30 @@ func (c *APIClient) podRequest(request *rest.Request, key types.NamespacedName) 
 	return request.MaxRetries(0).Namespace(key.Namespace).Resource("pods").Name(key.Name)
 }
 
-// AdoptPod implements Adopter.
-func (c *APIClient) AdoptPod(ctx context.Context, key types.NamespacedName, patch []byte) (*corev1.Pod, error) {
+// PatchPod patches a pod.
+func (c *APIClient) PatchPod(ctx context.Context, key types.NamespacedName, patch []byte) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
-	return pod, c.podRequest(c.coreClient.Patch(types.MergePatchType), key).Body(patch).Do(ctx).Into(pod)
+	return pod, c.podRequest(c.Core().Patch(types.MergePatchType), key).Body(patch).Do(ctx).Into(pod)
 }
 
-// DiscardPod implements Adopter.
+// DiscardPod deletes a pod without a grace period.
 func (c *APIClient) DiscardPod(ctx context.Context, key types.NamespacedName, uid types.UID, version string) error {
 	options := &metav1.DeleteOptions{GracePeriodSeconds: new(int64(0)), Preconditions: &metav1.Preconditions{UID: &uid, ResourceVersion: &version}}
-	return c.podRequest(c.coreClient.Delete(), key).Body(options).Do(ctx).Error()
+	return c.podRequest(c.Core().Delete(), key).Body(options).Do(ctx).Error()
 }
 
-// GetBoundVolume implements VolumeClient.
+// GetBoundVolume reads a PVC, and then its PersistentVolume.
 func (c *APIClient) GetBoundVolume(ctx context.Context, key types.NamespacedName) (*corev1.PersistentVolume, error) {
 	claim, volume := &corev1.PersistentVolumeClaim{}, &corev1.PersistentVolume{}
-	err := c.coreClient.Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
+	err := c.Core().Get().MaxRetries(0).Namespace(key.Namespace).Resource("persistentvolumeclaims").Name(key.Name).Do(ctx).Into(claim)
 	if err != nil || claim.Spec.VolumeName == "" {
 		return volume, err
 	}
-	return volume, c.coreClient.Get().MaxRetries(0).Resource("persistentvolumes").Name(claim.Spec.VolumeName).Do(ctx).Into(volume)
+	return volume, c.Core().Get().MaxRetries(0).Resource("persistentvolumes").Name(claim.Spec.VolumeName).Do(ctx).Into(volume)
 }
 
-// GetPipelineRunMetadata implements CacheClient.
-func (c *APIClient) GetPipelineRunMetadata(ctx context.Context, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
-	request := c.tektonClient.Get().Namespace(key.Namespace).Resource(crds.ResourcePipelineRuns).Name(key.Name)
-	return call.Get[metav1.PartialObjectMetadata](ctx, request, crds.KindPipelineRun)
-}
-
-// MergeRequestStatus implements CacheClient.
+// MergeRequestStatus patches the status of a ResolutionRequest.
 func (c *APIClient) MergeRequestStatus(ctx context.Context, key types.NamespacedName, patch []byte) error {
-	_, err := call.Write(ctx, c.tektonClient.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(key.Namespace, key.Name), "status"), patch)
+	_, err := runclient.Write(ctx, c.Tekton().Patch(types.MergePatchType).AbsPath(resolution.RequestPath(key.Namespace, key.Name), "status"), patch)
 	return err
 }

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/reconcile/call"
 	"millrace/test/util/reconciletest"
 )
@@ -157,15 +156,5 @@ func TestClientReturnsThePodsLatestWarningEvent(t *testing.T) {
 	}
 	if want := "GET /api/v1/namespaces/ns/events?fieldSelector=involvedObject.uid%3Duid-1%2Ctype%3DWarning"; w.Seen[0] != want {
 		t.Errorf("asked %s, want %s", w.Seen[0], want)
-	}
-}
-
-func TestNativeSidecarsAreUsedIfTheClientCannotMarkPodsReady(t *testing.T) {
-	w := newWorldWithRun(t, `metadata: {name: run}
-spec: {taskSpec: {steps: [{image: x, script: x}], sidecars: [{name: db, image: db, readinessProbe: {tcpSocket: {port: 1}}}]}}`)
-	w.parts.Client = struct{ Client }{w.parts.Client} // hides MarkPodReady
-	w.Do("reconcile")
-	if pod := w.pod(); pod.Annotations[layout.AnnotationReady] == "" || len(pod.Spec.InitContainers) != 1 || pod.Spec.InitContainers[0].StartupProbe == nil {
-		t.Errorf("got %+v, want a ready pod whose native sidecar has a startup probe", pod)
 	}
 }

@@ -15,8 +15,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/engine/features/prestart"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/variables"
 	"millrace/test/util/fixture"
@@ -43,7 +41,7 @@ func (w *world) addCommands() {
 
 // play runs a command. It first notes the pod's state, for a later "notify pod-deleted".
 func (w *world) play(command transcript.Command) (string, error) {
-	if pod := w.pod(); pod != nil && pod.Labels[layout.LabelTaskRun] != "" {
+	if pod := w.pod(); pod != nil && pod.Labels[crds.LabelTaskRun] != "" {
 		w.lastPod = pod
 	}
 	return w.Play(command)
@@ -85,7 +83,7 @@ func (w *world) doPrestart(command transcript.Command) error {
 		pod, inputs, err = w.buildWaitingPod(run)
 	}
 	switch after := fixture.Must(yaml.Marshal(run)); {
-	case errors.Is(err, prestart.ErrUnverifiable):
+	case errors.Is(err, ErrUnverifiable):
 		w.Printf("the task cannot be prestarted, because %v", err)
 		return nil
 	case err != nil:
@@ -102,17 +100,14 @@ func (w *world) doPrestart(command transcript.Command) error {
 	case len(pod.OwnerReferences) > 0:
 		return fmt.Errorf("WaitingPod set the owners %v, want none", pod.OwnerReferences)
 	}
-	pod.OwnerReferences, pod.Annotations[crds.AnnotationPodInputs] = run.OwnerReferences, inputs.String()
+	pod.OwnerReferences, pod.Annotations[crds.AnnotationPodInputs] = run.OwnerReferences, inputs
 	w.create("Pod", pod)
 	w.Printf("pod %s is prestarted", pod.Name)
 	return nil
 }
 
-func (w *world) buildWaitingPod(run *crds.TaskRun) (pod *corev1.Pod, inputs prestart.Inputs, err error) {
-	if pod, err = WaitingPod(w.t.Context(), w.reconciler(), run); pod != nil {
-		inputs, err = prestart.ReadInputs(w.t.Context(), w.reconciler().api.Core, pod)
-	}
-	return pod, inputs, err
+func (w *world) buildWaitingPod(run *crds.TaskRun) (pod *corev1.Pod, inputs string, err error) {
+	return WaitingPod(w.t.Context(), w.reconciler(), w.parts.Client.Core(), run)
 }
 
 func (w *world) doResult(command transcript.Command) error {
@@ -142,10 +137,8 @@ func (w *world) doNotify(command transcript.Command) error {
 	switch run := w.run(); command.Word(0) {
 	case "pod-deleted":
 		w.reconciler().PodGone(w.lastPod, true)
-	case "run-deleted":
+	case "run-deleted", "run-ended":
 		w.reconciler().Forget(runKey(run), run.UID)
-	case "run-ended":
-		w.reconciler().RunEnded(runKey(run))
 	default:
 		return fmt.Errorf("unknown event %q: want pod-deleted, run-deleted or run-ended", command.Word(0))
 	}
@@ -240,7 +233,7 @@ func (w *world) doMemory(transcript.Command) error {
 	add(record.deletion != nil, "the run is deleted but still cached")
 	add(!active.backoff.until.IsZero(), "pod creation is in backoff")
 	add(len(active.secrets.secretNames) > 0, "its credentials are cached")
-	add(active.lastEventCheck != plan.EventCheck{}, "its pod's events were read")
+	add(active.lastEventCheck != planner.EventCheck{}, "its pod's events were read")
 	add(w.Gate.InDoubt(key), "the caches are untrusted")
 	add(fallsBack(key.Namespace), "new pods in this namespace use an init container")
 	add(fallsBack("other"), "so do those in other namespaces")

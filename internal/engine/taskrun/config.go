@@ -63,8 +63,6 @@ type Config struct {
 	NoInjectedSidecars bool
 	// NativeSidecars runs sidecars as restartable init containers.
 	NativeSidecars bool
-	// cannotMarkPodReady is true if the Client cannot set a pod's tekton.dev/ready annotation.
-	cannotMarkPodReady bool
 	// PodTemplate supplies the fields that a run's pod template omits.
 	PodTemplate *crds.PodTemplate
 	// ContainerResources sets default resources for containers that specify none. A key is a
@@ -72,10 +70,6 @@ type Config struct {
 	ContainerResources map[string]corev1.ResourceRequirements
 	// WorkspaceBinding is the default for required workspaces. Its Name field is ignored.
 	WorkspaceBinding *crds.WorkspaceBinding
-	// SinglePVC has no effect.
-	//
-	// Deprecated: A run may bind several PVCs in every coscheduling mode.
-	SinglePVC bool
 	// ParamEnum enforces the enum lists of params. Without it, a task with an enum is rejected.
 	ParamEnum bool
 	// CEL allows CEL in the when expressions of steps.
@@ -130,10 +124,6 @@ type Config struct {
 	OmitRefSource bool
 	// OmitDescriptions strips the descriptions of a task from status.taskSpec.
 	OmitDescriptions bool
-	// KeepDescriptions has no effect.
-	//
-	// Deprecated: Descriptions are kept unless OmitDescriptions is set.
-	KeepDescriptions bool
 }
 
 // Mode selects how the entrypoint binary gets into a run's pod.
@@ -169,16 +159,13 @@ func (r *Reconciler) currentConfig() Config {
 	if c.OpenShift && c.Mode != ModeImageVolume {
 		c.Mode = ModeInitContainer
 	}
-	if r.api.ReadyMarker == nil {
-		c.cannotMarkPodReady, c.NativeSidecars = true, true
-	}
 	return c
 }
 
-// planConfig converts c to the planner's Config, with the defaults applied.
-func (c Config) planConfig(workspaces workspace.Config) plan.Config {
+// plannerConfig converts c to the planner's Config, with the defaults applied.
+func (c Config) plannerConfig(workspaces workspace.Config) planner.Config {
 	defaults := defaulting.Defaults{ManagedBy: c.ManagedByLabel, Timeout: c.DefaultTimeout}
-	return plan.Config{
+	return planner.Config{
 		ManagedBy: c.ManagedBy,
 		Task: taskspec.Config{
 			Validation: c.validationOptions(), Artifacts: c.Artifacts, Namespace: c.Namespace,
@@ -191,7 +178,7 @@ func (c Config) planConfig(workspaces workspace.Config) plan.Config {
 			ResultsFromLogs: c.ResultsFrom == ResultsFromLogs, CompressMessages: c.CompressMessages,
 			Artifacts: c.Artifacts, MaxResultSize: cmp.Or(c.MaxResultSize, 4096),
 			SkipSidecarReadiness: c.SkipSidecarReadiness, NoInjectedSidecars: c.NoInjectedSidecars,
-			NativeSidecars: c.NativeSidecars, CannotMarkPodReady: c.cannotMarkPodReady,
+			NativeSidecars:     c.NativeSidecars,
 			DisableCredentials: c.DisableCredentials, RequireKnownHosts: c.RequireKnownHosts,
 			RequireSPIRE: c.RequireSPIRE, SetSecurityContext: c.SetSecurityContext, ReserveLargestStep: c.ReserveLargestStep, MaskSecrets: c.MaskSecrets,
 			RegistryCertificates: c.RegistryCertificates, WorkspacePlainHTTP: c.WorkspacePlainHTTP, OpenShift: c.OpenShift,

@@ -12,9 +12,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/taskspec"
-	"millrace/reconcile/call"
 )
 
 // observeTask loads the Task of a run that has no status.taskSpec yet.
@@ -116,7 +116,7 @@ func (p *Pass) resolutionScope() *resolution.Scope {
 
 // getTask reads a Task. It returns notFound if the Task is missing or undecodable.
 func (p *Pass) getTask(ctx context.Context, key types.NamespacedName) (task *crds.Task, notFound, err error) {
-	task, notFound, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Task), p.API.GetTask)
+	task, notFound, err = runclient.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.Task), p.API.GetTask)
 	if err != nil {
 		err = fmt.Errorf("get Task: %w", err)
 	}
@@ -124,7 +124,7 @@ func (p *Pass) getTask(ctx context.Context, key types.NamespacedName) (task *crd
 }
 
 func (p *Pass) getStepAction(ctx context.Context, key types.NamespacedName) (action *crds.StepAction, notFound, err error) {
-	action, notFound, err = call.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.StepAction), p.API.GetStepAction)
+	action, notFound, err = runclient.Find(ctx, key, resolution.CacheFor(p.Run, p.r.parts.Caches.StepAction), p.API.GetStepAction)
 	if err != nil {
 		err = fmt.Errorf("get StepAction: %w", err)
 	}

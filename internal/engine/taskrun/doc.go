@@ -6,7 +6,7 @@
 //	                        └────────┘ responses, logs and image lookups
 //
 // Start with [Reconciler.Reconcile]. Package features lists the optional features. Planning is pure:
-// package plan uses taskspec to resolve the task, pod to build the pod, and status to interpret the pod.
+// package planner uses taskspec to resolve the task, pod to build the pod, and status to interpret the pod.
 //
 // # Guarantees
 //

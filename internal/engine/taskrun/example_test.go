@@ -22,18 +22,18 @@ func Example() {
 	}
 	config := Config{EntrypointImage: "registry.example/millrace:v1"}
 
-	p := makePlan(plan.Observation{Run: run, PodInputs: plan.PodInputs{ImageVolume: true}}, now, config)
+	p := makePlan(planner.Observation{Run: run, PodInputs: planner.PodInputs{ImageVolume: true}}, now, config)
 	fmt.Println(p)
 
 	// Apply the plan's actions, then simulate a failure of the pod.
-	run.Status = p.Actions[0].(plan.PatchStatus).Status
-	pod := p.Actions[1].(plan.CreatePod).Pod
+	run.Status = p.Actions[0].(planner.PatchStatus).Status
+	pod := p.Actions[1].(planner.CreatePod).Pod
 	pod.UID = "pod-1"
 	pod.Status = corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{
 		Name:  "step-make",
 		State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2, Reason: "Error"}},
 	}}}
-	fmt.Println(makePlan(plan.Observation{Run: run, PodLookup: plan.PodLookup{Pod: pod}}, now.Add(time.Minute), config))
+	fmt.Println(makePlan(planner.Observation{Run: run, PodLookup: planner.PodLookup{Pod: pod}}, now.Add(time.Minute), config))
 
 	// Output:
 	// the run has not begun

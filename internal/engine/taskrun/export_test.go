@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/planner"
@@ -13,11 +14,16 @@ import (
 // Package features imports this package, so features_test.go sets these for the tests in it.
 var (
 	AllFeatures []Feature
-	WaitingPod  func(context.Context, *Reconciler, *crds.TaskRun) (*corev1.Pod, error)
+	// WaitingPod returns the result of prestart.Pod, and the value of its annotation crds.AnnotationPodInputs.
+	WaitingPod func(context.Context, *Reconciler, rest.Interface, *crds.TaskRun) (pod *corev1.Pod, inputs string, err error)
+	// ErrUnverifiable is prestart.ErrUnverifiable.
+	ErrUnverifiable error
+	// QueuedNote is the note of a run that waits in its concurrency group.
+	QueuedNote any
 )
 
 // makePlan plans for an observation as a reconciler with all features would.
-func makePlan(o plan.Observation, now time.Time, c Config) plan.Plan {
+func makePlan(o planner.Observation, now time.Time, c Config) planner.Plan {
 	p := New(c, Parts{Client: &APIClient{}}, AllFeatures).newPass(runKey(o.Run))
 	p.Observation = o
 	return p.Plan(now)

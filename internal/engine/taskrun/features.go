@@ -11,28 +11,42 @@ import (
 	"millrace/internal/engine/taskrun/pod"
 )
 
-// A Feature attaches an optional feature to the reconciler. Package features lists them. A hook may be nil.
+// A Feature attaches an optional feature to the reconciler. A hook may be nil. Package features lists the features, and
+// its README shows the order in which the hooks are called.
 type Feature struct {
-	Plan plan.Feature // holds a run, and reads a pod's report
-	Pod  pod.Feature  // adds to a pod
+	Plan planner.Feature // the pure hooks of the planner
+	Pod  pod.Feature     // the pure hooks that change a pod
 
-	// The remaining hooks may call the API server. They pass what they read to the pure hooks in Pass.Notes.
+	// The hooks that take a context may call the API server. They pass what they read to the pure hooks in Pass.Notes.
+	// An error ends the reconcile, which is then retried.
 
-	// Observe is called after the run and its pod are read. If held is true, the feature's Hold must apply, and nothing more is read.
+	// Observe is called once in a reconcile, after the run and its pod are read. It is skipped while the run waits to
+	// retry a rejected pod. It may set Pass.ForFeatures. If held is true, no later feature observes and the Task is not
+	// read, so the feature's Hold must return a plan.
 	Observe func(context.Context, *Pass) (held bool, err error)
-	// ObservePodInputs is called after the task is loaded, if the attempt has no pod.
+
+	// ObservePodInputs is called after the Task is loaded, if the run has neither a pod nor completed. It may add to
+	// Pass.Notes. It is also called for a predicted run, for which Pass.DryRun is true and it must write nothing.
 	ObservePodInputs func(context.Context, *Pass) error
-	// BeforePodStarts is called just before a pod can run the steps. If replan is true, the pod is not started.
+
+	// BeforePodStarts is called just before a pod is created or a waiting pod is adopted. It may add to Pass.Notes and
+	// write other objects, but must not change the pod. If replan is true, the pod is not started, no later feature is
+	// called, and the planner runs again.
 	BeforePodStarts func(context.Context, *Pass, *corev1.Pod) (replan bool, err error)
-	// Rejected is called after the API server has rejected a pod. It returns true if the next pod will lack the feature's addition.
+
+	// Rejected is called after the API server has rejected a pod, unless the image volume may be the cause. It may add a
+	// note that makes the next pod lack the feature's addition, and then returns true. The planner then builds that pod
+	// instead of reporting the error, and no later feature is called.
 	Rejected func(*Pass, *corev1.Pod, error) bool
-	// Completed is called after this process has stored a run's completion.
+
+	// Completed is called after this process has stored a run's completion. It must not change the run. It is not called
+	// if the response to that write is lost, so use it only for metrics.
 	Completed func(*crds.TaskRun)
 }
 
 // An Action is a feature's own step in a plan. If replan is true, the rest of the plan is dropped.
 type Action interface {
-	plan.Action
+	planner.Action
 	Perform(context.Context, *Pass) (replan bool, err error)
 }
 

@@ -1,14 +1,33 @@
 package taskrun_test
 
 import (
+	"context"
 	"os"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
+
+	"millrace/crds"
 	"millrace/internal/engine/features"
+	"millrace/internal/engine/features/concurrency"
+	"millrace/internal/engine/features/prestart"
 	"millrace/internal/engine/taskrun"
 )
 
 func TestMain(m *testing.M) {
-	taskrun.AllFeatures, taskrun.WaitingPod = features.ForTaskRuns(features.Parts{}), features.WaitingPod
+	taskrun.AllFeatures = features.ForTaskRuns(features.Parts{})
+	taskrun.WaitingPod = waitingPod
+	taskrun.ErrUnverifiable = prestart.ErrUnverifiable
+	taskrun.QueuedNote = &concurrency.Wait{Message: "queued"}
 	os.Exit(m.Run())
+}
+
+func waitingPod(ctx context.Context, r *taskrun.Reconciler, core rest.Interface, run *crds.TaskRun) (*corev1.Pod, string, error) {
+	pod, err := prestart.Pod(ctx, r, run)
+	if pod == nil {
+		return nil, "", err
+	}
+	inputs, err := prestart.ReadInputs(ctx, core, pod)
+	return pod, inputs.String(), err
 }

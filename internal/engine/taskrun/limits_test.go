@@ -44,7 +44,7 @@ spec:
 	w.Do("config\nimages: {unknown: {entrypoint: [run]}}")
 	var output strings.Builder
 	w.parts.Recorder = eventWriter{&output}
-	w.parts.Trace.Planned = func(_ types.NamespacedName, p plan.Plan) { fmt.Fprintf(&output, "%s %+v\n", p, p) }
+	w.parts.Trace.Planned = func(_ types.NamespacedName, p planner.Plan) { fmt.Fprintf(&output, "%s %+v\n", p, p) }
 	for range 3 {
 		reconcileAndLog(w, &output)
 	}

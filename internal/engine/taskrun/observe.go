@@ -23,7 +23,7 @@ import (
 // It uses the caches, unless the outcome of an earlier write is unknown.
 func (p *Pass) observe(ctx context.Context) error {
 	bypassCache := p.r.parts.Gate.InDoubt(p.Key)
-	if err := p.observeRun(ctx, bypassCache); err != nil || p.Run == nil || !plan.Manages(p.Config.ManagedBy, p.Run) {
+	if err := p.observeRun(ctx, bypassCache); err != nil || p.Run == nil || !planner.Manages(p.Config.ManagedBy, p.Run) {
 		return err // make no API calls for another controller's run
 	}
 	if err := p.observePod(ctx, bypassCache); err != nil {
@@ -167,7 +167,7 @@ func (p *Pass) readPod(ctx context.Context) error {
 	p.SetPod(pod)
 	// In a cluster shared with Tekton, only pods with the label crds.LabelEngine are cached. A pod lacks it if Tekton created the pod just
 	// before the run got that label.
-	cached := pod.Labels[layout.LabelTaskRun] != "" && (pod.Labels[crds.LabelEngine] != "" || p.Run.Labels[crds.LabelEngine] == "")
+	cached := pod.Labels[crds.LabelTaskRun] != "" && (pod.Labels[crds.LabelEngine] != "" || p.Run.Labels[crds.LabelEngine] == "")
 	p.PodUncached = !cached && p.Pod != nil
 	if cached {
 		p.WrotePod(pod.ResourceVersion)

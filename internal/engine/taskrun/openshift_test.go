@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
@@ -252,7 +252,7 @@ func TestAffinityAssistantIsAdmittedOnOpenShift(t *testing.T) {
 	} {
 		run := &crds.PipelineRun{}
 		run.Spec.TaskRunTemplate.PodTemplate = &crds.PodTemplate{SecurityContext: &corev1.PodSecurityContext{RunAsUser: test.user}}
-		set := coschedule.Config{OpenShift: true, NonRoot: test.nonRoot}.Assistant(run, metav1.OwnerReference{}, []string{"disk"})
+		set := placement.Config{OpenShift: true, NonRoot: test.nonRoot}.Assistant(run, metav1.OwnerReference{}, []string{"disk"})
 		if got := test.want.violations(set.Spec.Template.Spec); len(got) > 0 {
 			t.Errorf("%+v: %q", test, got)
 		}

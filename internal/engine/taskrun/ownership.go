@@ -38,7 +38,7 @@ func (c *APIClient) disownImmutableFields(ctx context.Context, pod *corev1.Pod) 
 			{"op": "replace", "path": path + "/fieldsV1", "value": fields},
 		})
 		if err == nil {
-			err = c.podRequest(c.coreClient.Patch(types.JSONPatchType), key).Body(patch).Do(ctx).Error()
+			err = c.podRequest(c.Core().Patch(types.JSONPatchType), key).Body(patch).Do(ctx).Error()
 		}
 		if !apierrors.IsInvalid(err) { // a failed test operation has this reason
 			return

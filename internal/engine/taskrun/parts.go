@@ -9,20 +9,20 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
 
 // PodSelector is the label selector for TaskRun pods. The pod cache needs no other pods.
-const PodSelector = layout.LabelTaskRun
+const PodSelector = crds.LabelTaskRun
 
 // Parts are the dependencies of a Reconciler. Recorder, Trace and Settings are optional.
 type Parts struct {
 	Caches   Caches
 	Client   Client
-	Gate     call.Gate
+	Gate     runclient.Gate
 	Images   Images
 	Recorder call.Recorder
 	Trace    Trace
@@ -83,7 +83,7 @@ type Trace struct {
 	// AttemptFailed is called after this process has stored the failure of an attempt, whether or not a retry follows.
 	AttemptFailed func(key types.NamespacedName, reason crds.TaskRunReason)
 	// Planned is called before a plan is executed.
-	Planned func(key types.NamespacedName, p plan.Plan)
+	Planned func(key types.NamespacedName, p planner.Plan)
 	// Noop is called for a plan without actions or reads.
 	Noop func(key types.NamespacedName)
 	// FellBack is called when a pod could not use the image volume.

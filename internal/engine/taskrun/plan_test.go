@@ -12,7 +12,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/test/util/fixture"
@@ -20,20 +19,20 @@ import (
 
 func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 	dashes := strings.Repeat("-", 60)
-	mine := func(o *plan.Observation) {
+	mine := func(o *planner.Observation) {
 		o.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "run-pod",
 			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: new(true)}}}}
 	}
 	for what, c := range map[string]struct {
 		spec  string
-		craft func(*plan.Observation)
+		craft func(*planner.Observation)
 	}{
 		"a step whose name is all dashes": {spec: "taskSpec: {steps: [{name: " + dashes + ", image: x, script: x}]}"},
 		"an unclosed variable reference": {spec: "params: [{name: p, value: $(}]\n" +
 			"taskSpec: {steps: [{image: x, args: [$(], command: [$(], when: [{input: $(, operator: in, values: [$(]}]}]}"},
 		"a pod before there is a task":          {spec: "taskRef: {name: gone}", craft: mine},
 		"a pod of a run that refers to nothing": {spec: "{}", craft: mine},
-		"a status whose task has no steps": {spec: "taskSpec: {steps: []}", craft: func(o *plan.Observation) {
+		"a status whose task has no steps": {spec: "taskSpec: {steps: []}", craft: func(o *planner.Observation) {
 			o.Run.Status.TaskSpec = &crds.TaskSpec{}
 			o.LimitRanges = []corev1.LimitRange{{Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer,
 				DefaultRequest: corev1.ResourceList{"cpu": {}}}}}}}
@@ -42,7 +41,7 @@ func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			run := fixture.TaskRun(t, c.spec)
 			run.UID = "u"
-			o := plan.Observation{Run: run, PodInputs: plan.PodInputs{ImageVolume: true}}
+			o := planner.Observation{Run: run, PodInputs: planner.PodInputs{ImageVolume: true}}
 			if c.craft != nil {
 				c.craft(&o)
 			}
@@ -54,7 +53,7 @@ func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 // When Millrace runs alongside Tekton, a run without spec.managedBy is left to Tekton.
 func TestRunWithoutManagedByBelongsToTekton(t *testing.T) {
 	run := fixture.TaskRun(t, "taskSpec: {steps: [{image: x, script: x}]}")
-	p := makePlan(plan.Observation{Run: run}, time.Now(), Config{ManagedBy: []string{"millrace.dev/controller"}})
+	p := makePlan(planner.Observation{Run: run}, time.Now(), Config{ManagedBy: []string{"millrace.dev/controller"}})
 	if len(p.Actions) > 0 || p.Why != `the run is managed by "tekton.dev/pipeline"` {
 		t.Error(p)
 	}
@@ -66,7 +65,7 @@ func TestQueueingInAConcurrencyGroupDoesNotShortenTheRetryBackoff(t *testing.T) 
 		w.Do("reconcile")
 		w.Do("pod step-a exits 1")
 		w.Do("reconcile")
-		o := plan.Observation{Run: w.run(), ForFeatures: plan.ForFeatures{Notes: notes.Set{&concurrency.Wait{Message: "queued"}}}}
+		o := planner.Observation{Run: w.run(), ForFeatures: planner.ForFeatures{Notes: notes.Set{QueuedNote}}}
 		if p := makePlan(o, time.Now(), Config{}); len(p.Actions) > 0 || p.Requeue != 10*time.Second {
 			t.Errorf("got the plan %q, want only a requeue after 10s", p)
 		}

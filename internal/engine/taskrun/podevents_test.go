@@ -31,7 +31,7 @@ func TestSlowReadsOfEventsLeaveWorkersForOtherRuns(t *testing.T) {
 		inquire := func(n int) (warning string, replan bool, result reconcile.Result) {
 			p := r.newPass(types.NamespacedName{Namespace: "ns", Name: fmt.Sprint("run-", n)})
 			p.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}}
-			replan, result, err := p.act(t.Context(), plan.Plan{Inquire: true})
+			replan, result, err := p.act(t.Context(), planner.Plan{Inquire: true})
 			if err != nil {
 				t.Error(err)
 			}

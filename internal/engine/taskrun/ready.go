@@ -3,7 +3,6 @@ package taskrun
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
@@ -44,32 +44,23 @@ func hasSidecar(pod *corev1.Pod) bool {
 		slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy != nil })
 }
 
-// releasePod lets the first step of a pod start that had to wait for its sidecars. If it can, it also schedules a plan.RefreshPod.
-func (p *Pass) releasePod(ctx context.Context, a plan.MarkPodReady) error {
-	if !p.API.isAPIClient {
-		return p.markPodReady(ctx, a.Name, a.UID)
-	}
+// releasePod lets the first step of a pod start that had to wait for its sidecars. It also schedules a planner.RefreshPod.
+func (p *Pass) releasePod(ctx context.Context, a planner.MarkPodReady) error {
 	return p.annotatePod(ctx, a.Name, a.UID, map[string]*string{
-		crds.AnnotationReady: new(crds.ReadyValue), crds.AnnotationReleasedAt: new(plan.ReleasedAt(p.plannedAt)),
+		crds.AnnotationReady: new(crds.ReadyValue), crds.AnnotationReleasedAt: new(planner.ReleasedAt(p.plannedAt)),
 	})
 }
 
 func (p *Pass) markPodReady(ctx context.Context, name string, uid types.UID) error {
-	if p.API.ReadyMarker == nil {
-		return errors.New("cannot set the pod's ready annotation: the Client must implement ReadyMarker")
-	}
-	version, err := p.API.ReadyMarker.MarkPodReady(ctx, p.Named(name), uid)
+	version, err := p.API.MarkPodReady(ctx, p.Named(name), uid)
 	p.WrotePod(version)
 	return err
 }
 
 // touchPod ignores a rejection, because the kubelet catches up eventually.
-func (p *Pass) touchPod(ctx context.Context, a plan.RefreshPod) error {
-	if p.API.Adopter == nil {
-		return nil
-	}
+func (p *Pass) touchPod(ctx context.Context, a planner.RefreshPod) error {
 	err := p.annotatePod(ctx, a.Name, a.UID, map[string]*string{crds.AnnotationReleasedAt: a.ReleasedAt})
-	if err != nil && (call.IsAnswer(err) || call.WebhookAway(err)) {
+	if err != nil && (call.IsAnswer(err) || rejection.WebhookAway(err)) {
 		return nil
 	}
 	return err
@@ -80,7 +71,7 @@ func (p *Pass) annotatePod(ctx context.Context, name string, uid types.UID, anno
 	if err != nil {
 		return fmt.Errorf("encode patch: %w", err)
 	}
-	annotated, err := p.API.Adopter.AdoptPod(ctx, p.Named(name), patch)
+	annotated, err := p.API.PatchPod(ctx, p.Named(name), patch)
 	if err == nil {
 		p.WrotePod(annotated.ResourceVersion)
 	}

@@ -13,7 +13,6 @@ import (
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/workspace"
@@ -24,26 +23,25 @@ import (
 type Reconciler struct {
 	config   Config
 	parts    Parts
-	api      *API
 	features []Feature
 
-	runClient    shell.Runs[crds.TaskRun, *crds.TaskRun]
+	runClient    runclient.Runs[crds.TaskRun, *crds.TaskRun]
 	store        runStore
-	inFlight     shell.InFlight
+	inFlight     runclient.InFlight
 	modeSelector modeSelector
 	eventReads   chan struct{} // one item for each worker that is reading pod events
-	planHooks    []plan.Feature
+	planHooks    []planner.Feature
 	podHooks     []pod.Feature
 }
 
 // New returns a Reconciler with these optional features. It starts no goroutines.
 func New(config Config, parts Parts, features []Feature) *Reconciler {
-	r := &Reconciler{config: config, parts: parts, api: newAPI(parts.Client), features: features, eventReads: make(chan struct{}, maxEventReads)}
+	r := &Reconciler{config: config, parts: parts, features: features, eventReads: make(chan struct{}, maxEventReads)}
 	for _, f := range features {
 		r.planHooks, r.podHooks = append(r.planHooks, f.Plan), append(r.podHooks, f.Pod)
 	}
-	tracker := &shell.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known, Store: &r.store}
-	r.runClient = shell.Runs[crds.TaskRun, *crds.TaskRun]{
+	tracker := &runclient.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known, Store: &r.store}
+	r.runClient = runclient.Runs[crds.TaskRun, *crds.TaskRun]{
 		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readPartialRun,
 		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
 	}
@@ -90,11 +88,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 
 // A Pass is one reconcile of one run. It holds what the reconcile has read, and gives features what they need to read and write.
 type Pass struct {
-	plan.Observation
+	planner.Observation
 	Key        types.NamespacedName
 	Config     Config // a snapshot of the settings
 	Workspaces workspace.Config
-	API        *API
+	API        Client
 	DryRun     bool // Run does not exist, so the Pass keeps nothing and records no events
 
 	r              *Reconciler
@@ -105,7 +103,7 @@ type Pass struct {
 }
 
 func (r *Reconciler) newPass(key types.NamespacedName) *Pass {
-	p := &Pass{Key: key, Config: r.currentConfig(), API: r.api, r: r, store: &r.store}
+	p := &Pass{Key: key, Config: r.currentConfig(), API: r.parts.Client, r: r, store: &r.store}
 	p.Workspaces = workspace.Config{DefaultBinding: p.Config.WorkspaceBinding, ClaimName: placement.ClaimName}
 	mode, mayFallBack := r.modeSelector.selectMode(p.Config.Mode, key.Namespace, time.Now())
 	p.ImageVolume, p.MayFallBack, p.Images = mode == ModeImageVolume, mayFallBack, map[string]pod.ImageLookup{}
@@ -113,13 +111,13 @@ func (r *Reconciler) newPass(key types.NamespacedName) *Pass {
 }
 
 // Plan calls the planner.
-func (p *Pass) Plan(now time.Time) plan.Plan {
-	config := p.Config.planConfig(p.Workspaces)
+func (p *Pass) Plan(now time.Time) planner.Plan {
+	config := p.Config.plannerConfig(p.Workspaces)
 	config.Features, config.Pod.Features = p.r.planHooks, p.r.podHooks
-	return plan.New(p.Observation, now, config)
+	return planner.Next(p.Observation, now, config)
 }
 
-func (p *Pass) planAndTrace(ctx context.Context) plan.Plan {
+func (p *Pass) planAndTrace(ctx context.Context) planner.Plan {
 	p.observeNode()
 	p.plannedAt = time.Now()
 	next := p.Plan(p.plannedAt)
@@ -131,7 +129,7 @@ func (p *Pass) planAndTrace(ctx context.Context) plan.Plan {
 	if trace.Planned != nil {
 		trace.Planned(p.Key, next)
 	}
-	if len(next.Actions) == 0 && !plan.NeedsRead(next) && trace.Noop != nil {
+	if len(next.Actions) == 0 && !planner.HasLookups(next) && trace.Noop != nil {
 		trace.Noop(p.Key)
 	}
 	return next
@@ -160,7 +158,7 @@ func (r *Reconciler) traceCompletion(key types.NamespacedName, run *crds.TaskRun
 			Reason:   condition.Reason,
 			Duration: run.Status.CompletionTime.Sub(run.Status.StartTime.Time),
 
-			PipelineRun: run.Labels[layout.LabelPipelineRun],
+			PipelineRun: run.Labels[crds.LabelPipelineRun],
 		})
 	}
 }

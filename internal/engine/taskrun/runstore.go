@@ -10,13 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/timing"
 	"millrace/reconcile"
 )
 
@@ -44,7 +44,7 @@ type runStore struct {
 type runRecord struct {
 	active   *activeRun // nil after the run completes
 	finished finishedRun
-	deletion *shell.Deletion
+	deletion *runclient.Deletion
 }
 
 // activeRun holds the memory-only state of a TaskRun that has not completed.
@@ -58,9 +58,9 @@ type activeRun struct {
 	backoff         createBackoff
 	uncachedAttempt attemptID // the attempt whose pod exists, but lacks a label that the pod cache selects
 	secrets         cachedSecrets
-	lastEventCheck  plan.EventCheck
+	lastEventCheck  planner.EventCheck
 	kept            notes.Set   // see Pass.Keep
-	deletedPod      *corev1.Pod // see plan.PodLookup; the pod may be gone before a reconcile reads its last report
+	deletedPod      *corev1.Pod // see planner.PodLookup; the pod may be gone before a reconcile reads its last report
 }
 
 // A createBackoff delays the next creation of an attempt's pod after a rejection.
@@ -113,13 +113,13 @@ func (m *runStore) putLocked(key types.NamespacedName, r runRecord) {
 	}
 }
 
-func (m *runStore) Deletion(key types.NamespacedName) *shell.Deletion {
+func (m *runStore) Deletion(key types.NamespacedName) *runclient.Deletion {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.records[key].deletion
 }
 
-func (m *runStore) SetDeletion(key types.NamespacedName, d *shell.Deletion) {
+func (m *runStore) SetDeletion(key types.NamespacedName, d *runclient.Deletion) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.putLocked(key, runRecord{m.records[key].active, m.records[key].finished, d})
@@ -202,7 +202,7 @@ func (m *runStore) syncObservation(key types.NamespacedName, p *Pass) {
 				}
 				if runUIDOf(p.Pod) == attempt.runUID && status.PodStarted(p.Pod) {
 					a.markStarted(attempt)
-					a.lastEventCheck = plan.EventCheck{}
+					a.lastEventCheck = planner.EventCheck{}
 				}
 				p.Events, p.Kept = a.lastEventCheck, a.kept
 			}
@@ -226,7 +226,7 @@ func (m *runStore) recordCreateBackoff(key types.NamespacedName, p *Pass, result
 
 // extendCreateBackoff starts or doubles the backoff, for a reconcile that fails after a rejection and so plans no wait.
 func (m *runStore) extendCreateBackoff(key types.NamespacedName, attempt attemptID) {
-	m.updateActiveState(key, func(a *activeRun) { a.backOff(attempt, pure.Pause(2*a.backoff.length)) })
+	m.updateActiveState(key, func(a *activeRun) { a.backOff(attempt, timing.Pause(2*a.backoff.length)) })
 }
 
 // cachedCredentials returns the credentials from a recent read of these Secrets for this attempt.
@@ -266,7 +266,7 @@ func (m *runStore) finishedAtVersion(key types.NamespacedName, resourceVersion s
 
 // PodGone records whether a deleted pod had started. known is true if the pod's run is cached.
 func (r *Reconciler) PodGone(pod *corev1.Pod, known bool) {
-	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[layout.LabelTaskRun]}
+	key := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[crds.LabelTaskRun]}
 	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
 		key.Name = controller.Name
 	}
@@ -290,13 +290,6 @@ func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) {
 	r.store.freeActiveState(key, uid)
 }
 
-// RunEnded is like Forget, for every run with this name.
-func (r *Reconciler) RunEnded(key types.NamespacedName) {
-	r.inFlight.Invalidate(key, shell.AnyRun)
-	r.store.updateActiveState(key, func(a *activeRun) { a.startedAttempts = nil })
-	r.store.freeActiveState(key, "")
-}
-
 // StepDown drops all that the reconciler remembers, except what the watch events of a standby would also have shown.
 func (r *Reconciler) StepDown() {
 	m := &r.store
@@ -318,7 +311,7 @@ func runKey(run *crds.TaskRun) types.NamespacedName {
 // runUIDOf returns the UID of the run that created a pod. It prefers the label, because a pod that
 // lost its owner reference may still have started the run's steps.
 func runUIDOf(pod *corev1.Pod) types.UID {
-	if uid := pod.Labels[layout.LabelTaskRunUID]; uid != "" {
+	if uid := pod.Labels[crds.LabelTaskRunUID]; uid != "" {
 		return types.UID(uid)
 	}
 	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
@@ -328,8 +321,8 @@ func runUIDOf(pod *corev1.Pod) types.UID {
 }
 
 // isFinalPlan reports whether next is the run's last plan, because the run and its pod have completed.
-func (p *Pass) isFinalPlan(next plan.Plan) bool {
-	if !p.Run.IsDone() || len(next.Actions) > 0 || plan.NeedsRead(next) || next.Requeue > 0 || p.PodUncached {
+func (p *Pass) isFinalPlan(next planner.Plan) bool {
+	if !p.Run.IsDone() || len(next.Actions) > 0 || planner.HasLookups(next) || next.Requeue > 0 || p.PodUncached {
 		return false
 	}
 	// The kubelet can report a stopped pod's final phase before the exit of a sidecar, which the run must still record.

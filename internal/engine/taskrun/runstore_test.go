@@ -32,7 +32,7 @@ func runWithStartedPod(name string) (types.NamespacedName, *crds.TaskRun, *corev
 }
 
 func runLabels(name, uid string) map[string]string {
-	return map[string]string{layout.LabelTaskRun: name, layout.LabelTaskRunUID: uid}
+	return map[string]string{crds.LabelTaskRun: name, crds.LabelTaskRunUID: uid}
 }
 
 // A standby replica handles watch events but does not reconcile. It must record that a deleted pod had started, so that the steps
@@ -41,11 +41,11 @@ func TestStandbyReplicaRemembersThatADeletedPodHadStarted(t *testing.T) {
 	key, run, pod := runWithStartedPod("build")
 	var r Reconciler
 	r.PodGone(pod, true)
-	o := &Pass{Observation: plan.Observation{Run: run}}
+	o := &Pass{Observation: planner.Observation{Run: run}}
 	if r.store.syncObservation(key, o); !o.StartObserved {
 		t.Error("StartObserved = false, want true")
 	}
-	r.RunEnded(key)
+	r.Forget(key, run.UID)
 	if len(r.store.records) != 0 {
 		t.Errorf("a run that has ended is remembered: %v", r.store.records)
 	}
@@ -60,7 +60,7 @@ func TestPodStartIsRecordedBeforeItsRunReachesTheCache(t *testing.T) {
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
 	r.store.syncObservation(late, &Pass{}) // a reconcile that finds no run must keep the record
-	o := &Pass{Observation: plan.Observation{Run: lateRun}}
+	o := &Pass{Observation: planner.Observation{Run: lateRun}}
 	if r.store.syncObservation(late, o); !o.StartObserved {
 		t.Error("StartObserved = false, want true")
 	}
@@ -87,7 +87,7 @@ func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *test
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
 	r.store.syncObservation(key,
-		&Pass{Observation: plan.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
+		&Pass{Observation: planner.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
 	r.PodGone(pod("again"), false)
 	for i := range maxUncachedRuns { // run "0" is already recorded, and the last iteration evicts it
 		r.PodGone(pod(fmt.Sprint(i)), false)
@@ -127,10 +127,10 @@ func TestLateWatchEventsDoNotEraseTheRecordOfAPodStart(t *testing.T) {
 	for name, event := range map[string]func(*Reconciler){
 		"old run deleted": func(r *Reconciler) { r.Forget(key, old.UID) },
 		"old run reconciled": func(r *Reconciler) {
-			r.store.syncObservation(key, &Pass{Observation: plan.Observation{Run: old}})
+			r.store.syncObservation(key, &Pass{Observation: planner.Observation{Run: old}})
 		},
 		"old run settled": func(r *Reconciler) {
-			r.store.markFinished(key, &Pass{Observation: plan.Observation{Run: old}})
+			r.store.markFinished(key, &Pass{Observation: planner.Observation{Run: old}})
 		},
 		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "old")), false) },
 		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "new")), true) },
@@ -138,7 +138,7 @@ func TestLateWatchEventsDoNotEraseTheRecordOfAPodStart(t *testing.T) {
 		var r Reconciler
 		r.PodGone(startedPod("build-pod-retry1", runLabels("build", "new")), false)
 		event(&r)
-		o := &Pass{Observation: plan.Observation{Run: run}}
+		o := &Pass{Observation: planner.Observation{Run: run}}
 		if r.store.syncObservation(key, o); !o.StartObserved {
 			t.Errorf("%s: the started attempt would run again", name)
 		}
@@ -162,10 +162,10 @@ func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
 		pod := startedPod(layout.PodName(run), runLabels(run.Name, string(run.UID)), owners...)
 		var seen, gone Reconciler
 		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-		seen.store.syncObservation(key, &Pass{Observation: plan.Observation{Run: run, PodLookup: plan.PodLookup{Pod: pod}}})
+		seen.store.syncObservation(key, &Pass{Observation: planner.Observation{Run: run, PodLookup: planner.PodLookup{Pod: pod}}})
 		gone.PodGone(pod, true)
 		for how, r := range map[string]*Reconciler{"a reconcile": &seen, "a delete event": &gone} {
-			o := &Pass{Observation: plan.Observation{Run: run}}
+			o := &Pass{Observation: planner.Observation{Run: run}}
 			if r.store.syncObservation(key, o); !o.StartObserved {
 				t.Errorf("%s: StartObserved = false after %s, want true", what, how)
 			}

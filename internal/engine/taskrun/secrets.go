@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/internal/base/mounted"
+	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/pod"
-	"millrace/reconcile/call"
 )
 
 // observeCredentials finds the git and registry credentials of the pod's ServiceAccount. It makes
@@ -87,7 +87,7 @@ func (p *Pass) pullSecrets(ctx context.Context) (secrets []corev1.Secret, missin
 // serviceAccount returns the pod's ServiceAccount, or nil if it does not exist yet.
 func (p *Pass) serviceAccount(ctx context.Context) (*corev1.ServiceAccount, error) {
 	name := cmp.Or(p.Run.Spec.ServiceAccountName, p.Config.DefaultServiceAccount, "default")
-	account, _, err := call.Find(ctx, types.NamespacedName{Namespace: p.Run.Namespace, Name: name},
+	account, _, err := runclient.Find(ctx, types.NamespacedName{Namespace: p.Run.Namespace, Name: name},
 		p.r.parts.Caches.ServiceAccount, p.API.GetServiceAccount)
 	if err != nil {
 		return nil, fmt.Errorf("get ServiceAccount: %w", err)

@@ -125,7 +125,7 @@ func (w *world) applySettings(to *Config) {
 	*to = config
 }
 
-func (w *world) showDiscards(_ types.NamespacedName, p plan.Plan) {
+func (w *world) showDiscards(_ types.NamespacedName, p planner.Plan) {
 	for _, action := range p.Actions {
 		if strings.HasPrefix(action.String(), "discard") {
 			w.Showf("discards", "plan: %s", action)
@@ -135,10 +135,10 @@ func (w *world) showDiscards(_ types.NamespacedName, p plan.Plan) {
 
 func (w *world) newCaches() Caches {
 	runs, pods, accounts := w.NewCache(crds.KindTaskRun), w.NewCache("Pod"), w.NewCache("ServiceAccount")
-	// watchedPod reads the pod cache. Like the real pod watch, it hides pods that lack the label layout.LabelTaskRun.
+	// watchedPod reads the pod cache. Like the real pod watch, it hides pods that lack the label crds.LabelTaskRun.
 	watchedPod := func(key types.NamespacedName) (corev1.Pod, bool, error) {
 		pod, _, err := indexer.Read[corev1.Pod](pods).Get(key)
-		return pod, pod.Labels[layout.LabelTaskRun] != "", err
+		return pod, pod.Labels[crds.LabelTaskRun] != "", err
 	}
 	return Caches{
 		Known:       runs.Known,

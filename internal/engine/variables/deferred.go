@@ -91,15 +91,6 @@ func hasDeferredPrefix(text, prefix string) bool {
 
 // Split splits the output of [Draft.Settle] into deferred references and decoded literal text.
 func Split(text string, prefixes []string) []Piece {
-	return splitAtDeferredReferences(text, prefixes, func(dollars int) int { return dollars / 2 })
-}
-
-// SplitForKubelet is like Split, but leaves the dollar signs for the kubelet to decode.
-func SplitForKubelet(text string, prefixes []string) []Piece {
-	return splitAtDeferredReferences(text, prefixes, func(dollars int) int { return dollars })
-}
-
-func splitAtDeferredReferences(text string, prefixes []string, dollarsToKeep func(dollars int) int) []Piece {
 	var pieces []Piece
 	var literal strings.Builder
 	from := 0
@@ -111,10 +102,10 @@ func splitAtDeferredReferences(text string, prefixes []string, dollarsToKeep fun
 		from = offset
 		end := strings.IndexByte(text[offset:], ')')
 		if dollars%2 == 0 || end < 0 {
-			literal.WriteString(strings.Repeat("$", dollarsToKeep(dollars)))
+			literal.WriteString(strings.Repeat("$", dollars/2))
 			return
 		}
-		literal.WriteString(strings.Repeat("$", dollarsToKeep(dollars-1)))
+		literal.WriteString(strings.Repeat("$", (dollars-1)/2))
 		pieces = append(appendText(pieces, literal.String()), Piece{Ref: text[offset+1 : offset+end]})
 		literal.Reset()
 		from = offset + end + 1

@@ -186,8 +186,8 @@ func TestKnownReportsWhetherAVariableIsDefined(t *testing.T) {
 }
 
 func TestStepResultReferenceEscapedWithDoubleDollarStaysPlainText(t *testing.T) {
-	got := SplitForKubelet("$$(steps.a.results.r) $$$(steps.a.results.r)", []string{LaterResult})
-	if len(got) != 2 || got[0].Text != "$$(steps.a.results.r) $$" || got[1].Ref != "steps.a.results.r" {
+	got := Split("$$(steps.a.results.r) $$$(steps.a.results.r)", []string{LaterResult})
+	if len(got) != 2 || got[0].Text != "$(steps.a.results.r) $" || got[1].Ref != "steps.a.results.r" {
 		t.Errorf("got %q, want the escaped text and one reference", got)
 	}
 }

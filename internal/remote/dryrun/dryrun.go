@@ -25,6 +25,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
+	"millrace/internal/base/collect"
+	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/resolution"
 	"millrace/reconcile/call"
 )
@@ -116,7 +118,7 @@ func (a *Admitter) admit(ctx context.Context, q resolution.Query, id dryRunKey, 
 		return changed, resolution.Outcome{}, nil
 	case isDenial(err):
 		return nil, resolution.Outcome{Err: fmt.Errorf("%w %.253s: %w", resolution.ErrInvalid, name, err)}, nil
-	case call.IsAnswer(err), call.WebhookAway(err):
+	case call.IsAnswer(err), rejection.WebhookAway(err):
 		return nil, a.retryUntilTimeout(id, q.Timeout, fmt.Errorf("dry-run create of %s %.253s: %w", q.Kind, name, err)), nil
 	default:
 		return nil, resolution.Outcome{}, fmt.Errorf("dry-run create of %s: %w", q.Kind, err)
@@ -151,7 +153,7 @@ func (a *Admitter) createDryRun(ctx context.Context, resource string, definition
 		return nil, err
 	}
 	var before, after any
-	if json.Unmarshal(definition.Spec, &before) == nil && json.Unmarshal(admitted.Spec, &after) == nil && call.Same(before, after) {
+	if json.Unmarshal(definition.Spec, &before) == nil && json.Unmarshal(admitted.Spec, &after) == nil && collect.Same(before, after) {
 		return nil, nil
 	}
 	return admitted.Spec, nil

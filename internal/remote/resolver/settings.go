@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"millrace/crds"
 	"millrace/internal/engine/resolution"
 )
 
@@ -135,7 +136,7 @@ func (s *Service) Checker(ctx context.Context, external func(resolver string) bo
 		return found
 	})
 	return func(resolver string) error {
-		if resolver != resolution.ClusterResolver && external(resolver) {
+		if resolver != crds.ResolverCluster && external(resolver) {
 			return nil
 		}
 		return checkEnabled(flags(), resolver)
@@ -169,7 +170,7 @@ func (s *Service) readClusterPolicy(ctx context.Context) (resolution.ClusterPoli
 	}
 	own, err := s.loadSettings(ctx, "cluster-resolver-config")
 	return resolution.ClusterPolicy{
-		Disabled:         checkEnabled(flags, resolution.ClusterResolver),
+		Disabled:         checkEnabled(flags, crds.ResolverCluster),
 		DefaultNamespace: own.get("default-namespace"),
 		Allowed:          own.getList("allowed-namespaces"),
 		Blocked:          own.getList("blocked-namespaces"),

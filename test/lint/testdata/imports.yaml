@@ -8,7 +8,7 @@ indexer: [fifo, wire]
 informer: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require, test/util/testserver,
   transform, wire, workqueue]
 predicate: [indexer, wire]
-reconcile: [internal/base/hook, internal/base/pure, workqueue]
+reconcile: [internal/base/hook, workqueue]
 reflector: [internal/base/hook, test/simulation/apiserver, test/util/testserver, wire]
 internal/controller/shard: [fifo, reflector, wire]
 transform: [wire]
@@ -58,82 +58,73 @@ internal/controller/webhook/certificate: [crds, test/simulation/apiserver, test/
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
 internal/objectstate: [crds, internal/base/mounted, test/util/require]
 internal/origin: [crds, internal/base/pac, test/util/require]
-internal/retrymemory: [crds, internal/base/pure, test/util/require]
+internal/retrymemory: [crds, internal/base/collect, test/util/require]
 internal/stepusage: [crds]
-reconcile/call: [crds, internal/base/fastjson, internal/base/pure, internal/engine/partial, internal/engine/rejection, reconcile]
-internal/engine/features/concurrency: [crds, fifo, indexer, internal/api/validation, internal/base/externalqueue, internal/base/pac, internal/base/pure,
-  internal/engine/variables, internal/origin, reconcile, reconcile/call, wire]
+reconcile/call: [internal/base/fastjson, internal/base/partial]
+internal/engine/features/concurrency: [crds, fifo, indexer, internal/api/validation, internal/base/collect, internal/base/externalqueue, internal/base/notes,
+  internal/base/pac, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/failure,
+  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope,
+  internal/engine/runclient, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/planner, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/timing, internal/engine/variables, internal/origin, reconcile/call, wire]
 internal/engine/controls: [crds]
 internal/engine/coschedule: [crds, fifo, indexer, internal/engine/placement, reconcile/call, wire]
 internal/engine/frozen: [crds]
 internal/engine/beside: [crds, internal/api/validation]
+internal/engine/childname: []
 internal/engine/describe: [crds]
 internal/engine/features: [crds, internal/engine/features/caches, internal/engine/features/concurrency, internal/engine/features/failedlog,
-  internal/engine/features/failures, internal/engine/features/groups, internal/engine/features/local, internal/engine/features/masking,
-  internal/engine/features/memory, internal/engine/features/registryworkspaces, internal/engine/features/reserve, internal/engine/features/restores,
-  internal/engine/features/reuse, internal/engine/features/takeover, internal/engine/features/usage, internal/engine/features/waiting,
-  internal/engine/pipelinerun, internal/engine/taskrun]
-internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/notes, internal/base/pure,
+  internal/engine/features/failures, internal/engine/features/local, internal/engine/features/masking, internal/engine/features/memory,
+  internal/engine/features/prestart, internal/engine/features/registryworkspaces, internal/engine/features/rerun, internal/engine/features/reserve,
+  internal/engine/features/restores, internal/engine/features/takeover, internal/engine/features/usage, internal/engine/pipelinerun, internal/engine/taskrun]
+internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect, internal/base/notes,
   internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer,
-  internal/engine/taskrun/workspace, internal/origin, reconcile/call, test/util/fixture, test/util/require]
-internal/engine/features/failedlog: [crds, internal/base/notes, internal/base/pure, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/plan, internal/engine/taskrun/status, reconcile/call]
-internal/engine/features/failures: [crds, internal/base/notes, internal/base/pure, internal/base/secretmarks, internal/engine/pipelinerun,
+  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, reconcile/call, test/util/fixture, test/util/require]
+internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/taskrun, internal/engine/taskrun/layout,
+  internal/engine/taskrun/planner, internal/engine/taskrun/status, reconcile/call]
+internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/taskrun, internal/engine/taskrun/plan]
-internal/engine/features/groups: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/engine/features/concurrency,
-  internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/taskrun,
-  internal/engine/taskrun/failure, internal/engine/taskrun/plan, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/variables]
-internal/engine/features/local: [crds, internal/base/externalqueue, internal/base/notes, internal/base/pure, internal/engine/pipelinerun,
+  internal/engine/taskrun, internal/engine/taskrun/planner]
+internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/engine/pipelinerun,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/resolution, internal/engine/taskrun,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/files/edits]
-internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/notes, internal/base/pure, internal/base/secretmarks,
+  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/timing,
+  internal/files/edits]
+internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretmarks,
   internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/runstatus, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status, test/util/fixture,
+  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, test/util/fixture,
   test/util/require]
-internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/plan,
-  internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory, test/util/fixture]
-internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/notes, internal/base/pure,
-  internal/engine/controls, internal/engine/features/rerun, internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun,
-  internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure,
-  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/taskrun,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, test/util/fixture]
+internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,
+  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory,
+  test/util/fixture]
+internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes,
+  internal/engine/controls, internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun, internal/engine/pipelinerun/children,
+  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/taskrun, internal/engine/taskrun/failure,
+  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing, internal/rerunplan,
+  test/util/fixture]
 internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
   test/util/fixture]
 internal/engine/features/restores: [crds, internal/base/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,
-  internal/engine/pipelinerun/planner, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/plan]
-internal/engine/features/reuse: [crds, internal/api/reference, internal/api/validation, internal/base/notes, internal/base/pac, internal/base/pure,
-  internal/engine/features/concurrency, internal/engine/features/rerun, internal/engine/pipelinerun, internal/engine/pipelinerun/check,
-  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/placement,
-  internal/engine/resolution, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod,
-  internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, reconcile/call]
-internal/engine/features/takeover: [crds, internal/base/notes, internal/base/pure, internal/engine/beside, internal/engine/legacy, internal/engine/pipelinerun,
-  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/placement,
-  internal/engine/taskrun, internal/engine/taskrun/plan, internal/engine/taskrun/status, internal/engine/taskrun/taskspec]
-internal/engine/features/usage: [crds, internal/base/pure, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/plan,
+  internal/engine/pipelinerun/planner, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/planner]
+internal/engine/features/takeover: [crds, internal/base/collect, internal/base/notes, internal/engine/beside, internal/engine/legacy,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo,
+  internal/engine/placement, internal/engine/taskrun, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/engine/taskrun/taskspec]
+internal/engine/features/usage: [crds, internal/base/collect, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
   internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/stepusage]
-internal/engine/features/waiting: [crds, internal/api/reference, internal/api/validation, internal/base/kubeletvars, internal/base/notes,
-  internal/engine/features/prestart, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
-  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
-  internal/engine/variables, reconcile/call, test/util/fixture]
 internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/engine/taskrun/layout, internal/engine/variables]
 internal/engine/lostfiles: [crds, internal/engine/legacy]
 internal/engine/namespacedefaults: [crds, internal/api/validation]
-internal/engine/partial: []
-internal/engine/pipelinerun: [crds, fifo, indexer, internal/api/defaulting, internal/api/validation, internal/base/notes, internal/base/pac, internal/base/pure,
-  internal/engine/beside, internal/engine/controls, internal/engine/features/concurrency, internal/engine/features/prestart, internal/engine/namespacedefaults,
-  internal/engine/partial, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
-  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
-  internal/engine/placement, internal/engine/resolution, internal/engine/shell, internal/engine/taskrun/layout, internal/engine/taskrun/status,
-  internal/engine/variables, reconcile, reconcile/call, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
-internal/engine/pipelinerun/check: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/pure,
-  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo,
-  internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables]
+internal/engine/pipelinerun: [crds, fifo, indexer, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/notes,
+  internal/base/pac, internal/base/partial, internal/engine/beside, internal/engine/controls, internal/engine/namespacedefaults,
+  internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
+  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/placement,
+  internal/engine/rejection, internal/engine/resolution, internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/status,
+  internal/engine/timing, internal/engine/variables, reconcile, reconcile/call, test/util/golden, test/util/reconciletest, test/util/transcript,
+  test/util/verdicts, wire]
+internal/engine/pipelinerun/check: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation,
+  internal/engine/childname, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables]
 internal/engine/pipelinerun/children: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/notes, internal/base/pac,
   internal/engine/controls, internal/engine/legacy, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo,
   internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/origin]
@@ -143,53 +134,67 @@ internal/engine/pipelinerun/dag: [crds, internal/api/expression, internal/api/gr
 internal/engine/pipelinerun/expand: [crds, internal/api/reference, internal/engine/variables]
 internal/engine/pipelinerun/failure: [crds]
 internal/engine/pipelinerun/matrix: [crds, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/variables]
-internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/base/notes, internal/base/pure, internal/engine/controls,
+internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/base/collect, internal/base/notes, internal/engine/controls,
   internal/engine/describe, internal/engine/frozen, internal/engine/namespacedefaults, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo,
   internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
+  internal/engine/timing, internal/engine/variables, internal/origin]
+internal/engine/pipelinerun/runinfo: [crds, internal/engine/childname, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
+  internal/engine/resolution, internal/engine/timing, internal/engine/variables]
+internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/engine/describe, internal/engine/pipelinerun/dag,
+  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo, internal/engine/timing,
   internal/engine/variables, internal/origin]
-internal/engine/pipelinerun/runinfo: [crds, internal/base/pure, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
-  internal/engine/resolution, internal/engine/variables]
-internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/base/pure, internal/engine/describe, internal/engine/pipelinerun/dag,
-  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo, internal/engine/variables, internal/origin]
 internal/engine/pipelinerun/scope: [crds, internal/api/graph, internal/api/reference, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo, internal/engine/variables]
-internal/engine/pipelinerun_test: [internal/engine/features, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/engine/pipelinerun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart, test/simulation/apiserver,
+  test/util/require, test/util/testserver]
 internal/engine/placement: [crds, internal/api/defaulting]
 internal/engine/rejection: []
-internal/engine/shell: [crds, internal/base/secretmarks, internal/engine/beside, reconcile, reconcile/call]
 internal/engine/taskrun: [crds, indexer, internal/api/defaulting, internal/api/validation, internal/base/imageconfig, internal/base/mounted,
-  internal/base/notes, internal/base/pure, internal/engine/beside, internal/engine/coschedule, internal/engine/features/concurrency,
-  internal/engine/features/prestart, internal/engine/namespacedefaults, internal/engine/placement, internal/engine/resolution, internal/engine/retrywait,
-  internal/engine/shell, internal/engine/taskrun/layout, internal/engine/taskrun/plan, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, internal/network/imagelookup, internal/network/registry,
-  reconcile, reconcile/call, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
+  internal/base/notes, internal/engine/beside, internal/engine/coschedule, internal/engine/namespacedefaults, internal/engine/placement,
+  internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait, internal/engine/runclient, internal/engine/taskrun/layout,
+  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/network/imagelookup, internal/network/registry, reconcile,
+  reconcile/call, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
 internal/engine/taskrun/failure: [crds]
-internal/engine/taskrun/layout: [crds, internal/base/pure]
-internal/engine/taskrun/plan: [crds, internal/base/notes, internal/base/pure, internal/engine/controls, internal/engine/describe, internal/engine/frozen,
+internal/engine/taskrun/layout: [crds, internal/engine/childname]
+internal/engine/taskrun/planner: [crds, internal/base/collect, internal/base/notes, internal/engine/controls, internal/engine/describe, internal/engine/frozen,
   internal/engine/namespacedefaults, internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, internal/retrymemory, reconcile]
-internal/engine/taskrun/pod: [crds, internal/api/defaulting, internal/api/reference, internal/api/validation, internal/base/imageconfig,
-  internal/base/kubeletvars, internal/base/mounted, internal/base/notes, internal/base/pure, internal/engine/legacy, internal/engine/resolution,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace,
-  internal/engine/variables, test/util/cputime, test/util/fixture]
-internal/engine/taskrun/status: [crds, internal/base/logcipher, internal/base/pure, internal/engine/controls, internal/engine/describe,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/retrymemory]
+internal/engine/taskrun/pod: [crds, internal/api/defaulting, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/imageconfig,
+  internal/base/kubeletvars, internal/base/mounted, internal/base/notes, internal/engine/legacy, internal/engine/resolution, internal/engine/taskrun/failure,
+  internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, test/util/cputime,
+  test/util/fixture]
+internal/engine/taskrun/status: [crds, internal/base/collect, internal/base/logcipher, internal/engine/controls, internal/engine/describe,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, test/util/fixture]
-internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/pure,
-  internal/engine/resolution, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/workspace, internal/engine/variables,
-  test/util/cputime, test/util/fixture]
+internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/api/validation,
+  internal/engine/childname, internal/engine/resolution, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/workspace,
+  internal/engine/variables, test/util/cputime, test/util/fixture]
 internal/engine/taskrun/transfer: [crds, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/network/plainhttp, test/util/fixture]
 internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
-internal/engine/taskrun_test: [internal/engine/features]
-internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/base/mounted, internal/base/pure, internal/base/secretmarks,
-  internal/engine/coschedule, internal/engine/taskrun/pod, internal/objectstate, reconcile, reconcile/call, test/util/reconciletest, wire, workqueue]
-internal/engine/features/rerun: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/mounted, internal/base/pac,
-  internal/base/pure, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables, test/util/require]
+internal/engine/taskrun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
+internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/reference, internal/api/validation, internal/base/kubeletvars,
+  internal/base/mounted, internal/base/notes, internal/base/secretmarks, internal/engine/childname, internal/engine/pipelinerun,
+  internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
+  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/timing,
+  internal/engine/variables, internal/engine/waitingpod, internal/objectstate, reconcile, reconcile/call, test/util/fixture, test/util/reconciletest, wire,
+  workqueue]
+internal/engine/features/rerun: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/pac,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
+  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
+  internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/runclient, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, internal/rerunplan, reconcile/call]
 internal/engine/resolution: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/velero,
   internal/base/yamlread, internal/engine/variables, internal/origin]
-internal/engine/retrywait: [crds, internal/base/pure]
+internal/engine/retrywait: [crds, internal/base/collect]
+internal/engine/runclient: [crds, internal/base/collect, internal/base/secretmarks, internal/engine/beside, internal/engine/rejection,
+  internal/engine/resolution, reconcile, reconcile/call]
+internal/engine/timing: []
 internal/engine/variables: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/base/jsontree, test/util/cputime]
+internal/engine/waitingpod: []
 
 # Test support.
 test/util/audit: []
@@ -223,35 +228,35 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/base/pure, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
+internal/cli: [crds, fifo, handler, indexer, internal/base/collect, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
   internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list,
   internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources,
   internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg,
   internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
-internal/cli/check: [crds, internal/base/pure, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
-internal/cli/cluster: [crds, internal/base/pac, internal/base/pure, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
+internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
+internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/caches: [crds, internal/base/buildtools, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
-  internal/cli/terminal, internal/controller/config/option, internal/engine/resolution, reconcile/call]
+  internal/cli/terminal, internal/controller/config/option, internal/engine/resolution, internal/engine/runclient, reconcile/call]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
-internal/cli/cmd/config: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,
+internal/cli/cmd/config: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,
   internal/controller/config/option, internal/controller/manager, internal/controller/settings, internal/remote/resolver]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
   internal/controller/settings]
-internal/cli/cmd/list: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/sleep, internal/cli/terminal,
+internal/cli/cmd/list: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/sleep, internal/cli/terminal,
   internal/controller/config/option, test/util/require]
 internal/cli/cmd/logs: [internal/cli/command, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/man: [internal/cli/command, internal/controller/config]
 internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config, internal/controller/config/option]
 internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config/option, internal/controller/prune]
 internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
-internal/cli/cmd/resources: [crds, internal/base/pac, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec,
+internal/cli/cmd/resources: [crds, internal/base/collect, internal/base/pac, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
   internal/cli/usage, internal/controller/config/option, reconcile/call]
-internal/cli/cmd/run: [internal/base/pure, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/download,
+internal/cli/cmd/run: [internal/base/collect, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/download,
   internal/cli/execute, internal/cli/git, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project,
   internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree, test/util/filetest, test/util/require]
 internal/cli/cmd/version: [internal/cli/command, internal/controller/config, internal/controller/config/option]
@@ -260,62 +265,62 @@ internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli
 internal/cli/command: [internal/cli/lint, internal/cli/terminal]
 internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
-internal/cli/definitions: [crds, internal/api/validation, internal/base/pure, internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
-internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec, internal/base/externalqueue,
-  internal/base/pure, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep,
-  internal/cli/terminal, internal/cli/usage, internal/engine/features/rerun, internal/engine/retrywait, internal/retrymemory, internal/stepusage,
+internal/cli/definitions: [crds, internal/api/validation, internal/base/collect, internal/base/yamlread, internal/cli/git, internal/cli/lint,
+  internal/cli/runspec]
+internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec, internal/base/collect,
+  internal/base/externalqueue, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
+  internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/retrywait, internal/rerunplan, internal/retrymemory, internal/stepusage,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
-  internal/cli/worktree, internal/engine/coschedule, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
-internal/cli/execute: [crds, internal/api/defaulting, internal/base/externalqueue, internal/base/pure, internal/cli/cluster, internal/cli/command,
+  internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
+internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
   internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/lint,
   internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets, internal/cli/upload,
   internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest, test/util/require,
   test/util/testserver]
 internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, test/util/require]
-internal/cli/helperpod: [crds, internal/api/defaulting, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
-  internal/engine/variables, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
+  internal/engine/timing, internal/engine/variables, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
-  internal/api/validation, internal/base/cachespec, internal/base/editdistance, internal/base/pac, internal/base/pure, internal/base/utf8text,
+  internal/api/validation, internal/base/cachespec, internal/base/collect, internal/base/editdistance, internal/base/pac, internal/base/utf8text,
   internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver,
   test/util/cputime, test/util/require]
-internal/cli/live: [internal/base/pure, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
-internal/cli/logs: [crds, internal/api/graph, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
+internal/cli/live: [internal/base/collect, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
+internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
   internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/pure,
-  internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/engine/coschedule,
-  internal/engine/features/concurrency, internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin, test/util/filetest,
-  test/util/require]
-internal/cli/preflight: [crds, internal/api/validation, internal/base/pure, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
-  internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/features/rerun, internal/engine/resolution,
-  internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/collect,
+  internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/engine/placement,
+  internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin, test/util/filetest, test/util/require]
+internal/cli/preflight: [crds, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
+  internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/resolution, internal/remote/resolver,
+  internal/remote/resolver/git, internal/rerunplan, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/utf8text, internal/base/yamlread, internal/cli/git, internal/cli/worktree]
-internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/mounted, internal/base/pac, internal/base/pure, internal/cli/cluster,
-  internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/engine/coschedule, internal/engine/features/concurrency,
-  internal/engine/features/rerun, internal/engine/pipelinerun, internal/engine/resolution, internal/engine/variables, internal/objectstate, internal/origin,
-  reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
+internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/mounted, internal/base/pac,
+  internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/engine/pipelinerun, internal/engine/pipelinerun/runinfo,
+  internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/objectstate, internal/origin, internal/rerunplan, reconcile/call,
+  test/util/reconciletest, test/util/require, test/util/testserver]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec, internal/cli/settings,
   internal/controller/config/option]
-internal/cli/runspec: [crds, internal/base/pure, internal/engine/features/rerun]
+internal/cli/runspec: [crds, internal/base/collect, internal/rerunplan]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
-internal/cli/settings: [internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
+internal/cli/settings: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
 internal/cli/sleep: []
-internal/cli/terminal: [internal/base/pure]
-internal/cli/upload: [crds, internal/base/pure, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
+internal/cli/terminal: [internal/base/collect]
+internal/cli/upload: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call,
   test/util/require]
-internal/cli/usage: [crds, internal/base/pure, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
+internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,
   test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
-internal/cli/worktree: [crds, internal/base/pure, internal/base/utf8text, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits,
+internal/cli/worktree: [crds, internal/base/collect, internal/base/utf8text, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits,
   internal/files/uploads, test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/shard,
   internal/controller/tracing, internal/network/egress, internal/network/imagelookup, test/util/golden, test/util/require]
 internal/controller/config/option: []
 internal/base/deepcopy: [crds]
-internal/remote/dryrun: [crds, internal/api/validation, internal/engine/resolution, reconcile/call]
+internal/remote/dryrun: [crds, internal/api/validation, internal/base/collect, internal/engine/rejection, internal/engine/resolution, reconcile/call]
 internal/network/egress: [internal/network/plainhttp]
 internal/base/externalqueue: []
 internal/base/fastjson: []
@@ -335,34 +340,38 @@ internal/controller/manager: [crds, fifo, handler, indexer, internal/api/default
 internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
   internal/controller/runs, internal/controller/settings, internal/controller/shard, internal/controller/tracing, internal/controller/webhook,
-  internal/engine/features, internal/engine/features/prestart, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector, test/util/golden,
+  internal/engine/features, internal/engine/pipelinerun, internal/engine/taskrun, internal/engine/waitingpod, reconcile, reflector, test/util/golden,
   test/util/reconciletest, test/util/require, test/util/testserver, wire, workqueue]
 internal/base/kubeletvars: []
 internal/base/notes: []
 internal/base/pac: []
 internal/base/buildtools: [test/util/filetest, test/util/require]
 internal/base/cachespec: [internal/base/buildtools]
+internal/base/collect: []
 internal/base/editdistance: []
-internal/base/velero: []
+internal/base/velero: [crds]
 internal/base/mounted: [test/util/require]
-internal/base/pure: []
+internal/base/partial: []
 internal/base/utf8text: []
 internal/network/registry: [internal/network/egress, internal/network/logins, internal/network/plainhttp, test/util/require]
 internal/remote/resolver: [crds, internal/api/fields, internal/base/yamlread, internal/engine/resolution, internal/network/egress, internal/network/registry,
   internal/remote/resolver/git, test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
-internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/base/pure, internal/engine/pipelinerun,
+internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/engine/pipelinerun, internal/engine/placement,
   test/util/require, wire, workqueue]
-internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, internal/engine/coschedule, reconcile, reconcile/call, wire, workqueue]
+internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, internal/engine/placement, internal/engine/rejection, reconcile,
+  reconcile/call, wire, workqueue]
 internal/controller/cloudevents: [crds, indexer, internal/api/conversion, reconcile/call, wire]
 internal/controller/prune: [crds, fifo, indexer, internal/base/editdistance, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver, wire]
-internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/engine/coschedule,
-  internal/engine/pipelinerun, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, transform]
+internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/engine/pipelinerun,
+  internal/engine/placement, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector,
   test/util/require, test/util/tracetest, wire, workqueue]
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
 internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, test/util/require]
+internal/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted, internal/base/pac,
+  internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
@@ -396,7 +405,7 @@ test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, tes
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
   test/util/testserver, transform, wire, workqueue]
 test/lint: [crds, test/util/golden]
-test/operate: [crds, internal/engine/coschedule, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
+test/operate: [crds, internal/engine/placement, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
 test/parity: [crds, internal/controller/webhook, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule,
   test/util/testcluster]

@@ -175,7 +175,7 @@ func Mutations() []Mutation {
 		},
 		{
 			Name: "patch-whatever", Description: "a status is patched without a resourceVersion precondition", CaughtBy: "I8",
-			Dir: "reconcile", Plans: workloadOnly("one step"),
+			Dir: "internal/engine/runclient", Plans: workloadOnly("one step"),
 			Old: `	metadata, err := json.Marshal(map[string]string{"resourceVersion": resourceVersion})
 `,
 			New: `	precondition := map[string]string{"resourceVersion": resourceVersion}
@@ -460,7 +460,7 @@ func Mutations() []Mutation {
 `,
 			New: `func (p *Planner) scheduleTasks() Plan {
 	if mutated("invalid-ends-early") && slices.ContainsFunc(p.DAG.Tasks, func(t *dag.Task) bool { return t.State == dag.Invalid }) {
-		return p.WriteStatus("", p.StatusBuilder().Failed(failure.Invalid("a task is invalid"), p.Run.Status.ChildReferences))
+		return p.PatchStatus("", p.StatusBuilder().Failed(failure.Invalid("a task is invalid"), p.Run.Status.ChildReferences))
 	}
 `,
 		},
@@ -470,7 +470,7 @@ func Mutations() []Mutation {
 			Old: `	created := &corev1.Pod{}
 `,
 			New: `	if mutated("lists-secrets") {
-		c.coreClient.Get().Namespace(pod.Namespace).Resource("secrets").Do(ctx)
+		c.Core().Get().Namespace(pod.Namespace).Resource("secrets").Do(ctx)
 	}
 	created := &corev1.Pod{}
 `,

@@ -13,13 +13,13 @@ func prestartMutations() []Mutation {
 		{
 			Name: "adopted-pod-replaced", Description: "a slow adoption counts as failed, so a pod whose step has started is replaced", CaughtBy: "I23",
 			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: results"),
-			Old: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
+			Old: `	adopted, err := p.API.PatchPod(ctx, p.Named(a.Name), patch)
 `,
-			New: `	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
+			New: `	adopted, err := p.API.PatchPod(ctx, p.Named(a.Name), patch)
 	if mutated("adopted-pod-replaced") && err == nil {
 		<-mutatedAfter("adopted-pod-replaced", 3e9)
 		podKey := p.Named(a.Name)
-		if current, err := p.API.GetPod(ctx, podKey); err == nil && p.API.Adopter.DiscardPod(ctx, podKey, a.UID, current.ResourceVersion) == nil {
+		if current, err := p.API.GetPod(ctx, podKey); err == nil && p.API.DiscardPod(ctx, podKey, a.UID, current.ResourceVersion) == nil {
 			adopted.UID, adopted.ResourceVersion, adopted.Spec.NodeName = "", "", ""
 			_, err = p.API.CreatePod(ctx, adopted)
 			return false, err

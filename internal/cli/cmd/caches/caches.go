@@ -23,6 +23,7 @@ import (
 	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/config/option"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/runclient"
 	"millrace/reconcile/call"
 )
 
@@ -115,7 +116,7 @@ func clearCaches(ctx context.Context, streams command.Streams, client *cluster.C
 	}
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": annotations}})
 	if err == nil {
-		_, err = call.Write(ctx, client.API.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(client.Namespace, record.Name)), patch)
+		_, err = runclient.Write(ctx, client.API.Patch(types.MergePatchType).AbsPath(resolution.RequestPath(client.Namespace, record.Name)), patch)
 	}
 	if err != nil {
 		return fmt.Errorf("clear the caches: %w", err)

@@ -81,7 +81,7 @@ type configMapKeyReport struct {
 }
 
 func flagReports(origins []config.Origin) []flagReport {
-	return pure.Map(origins, func(o config.Origin) flagReport {
+	return collect.Map(origins, func(o config.Origin) flagReport {
 		return flagReport{Flag: "--" + o.Flag, Env: o.Env, Field: o.Field, Value: o.Value.JSON(), From: o.From, displayValue: o.Value.Shown()}
 	})
 }

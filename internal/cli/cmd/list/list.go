@@ -122,7 +122,7 @@ func (r listedRun) status() string {
 // awaitChanges lists the runs until some are new, or have another status than in known. A long list is read less often.
 func awaitChanges(ctx context.Context, client *cluster.Client, known []listedRun) (runs, changed []listedRun, err error) {
 	id := func(r listedRun) string { return fmt.Sprint(r.Kind, r.Metadata, r.status()) }
-	before := sets.New(pure.Map(known, id)...)
+	before := sets.New(collect.Map(known, id)...)
 	for len(changed) == 0 && err == nil {
 		if err = sleep.For(ctx, time.Second+time.Duration(len(known))*10*time.Millisecond); err == nil {
 			runs, err = listRuns(ctx, client)

@@ -19,7 +19,6 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/runarg"
-	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/usage"
 	"millrace/internal/controller/config/option"
 	"millrace/reconcile/call"
@@ -65,7 +64,7 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 	}
 	var histories []usage.History
 	if len(taskRuns) > 0 {
-		request := client.RunRequest(client.API.Get(), crds.KindPipelineRun).Name(taskRuns[len(taskRuns)-1].Labels[labelPipelineRun])
+		request := client.RunRequest(client.API.Get(), crds.KindPipelineRun).Name(taskRuns[len(taskRuns)-1].Labels[crds.LabelPipelineRun])
 		latest, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 		if err != nil {
 			return err
@@ -76,16 +75,16 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 				streams.Warn(fmt.Sprintf("taskRunSpecs cannot reach the steps of the nested pipeline %q; millrace describe shows what they used", task.Name))
 			}
 			histories = append(histories, usage.Histories(task.Name, slices.DeleteFunc(slices.Clone(taskRuns), func(tr *crds.TaskRun) bool {
-				return tr.Labels[runspec.LabelPipelineTask] != task.Name
+				return tr.Labels[crds.LabelPipelineTask] != task.Name
 			}))...)
 		}
 	}
 	if len(histories) == 0 {
 		return fmt.Errorf("no step of %s has been measured; wait for a task to complete on Millrace 0.7.0 or later", name)
 	} else if format != "text" {
-		return command.PrintJSONOrYAML(streams.Out, format, pure.Map(histories, usage.History.Report))
+		return command.PrintJSONOrYAML(streams.Out, format, collect.Map(histories, usage.History.Report))
 	}
-	rows := pure.Map(histories, func(h usage.History) usage.Row {
+	rows := collect.Map(histories, func(h usage.History) usage.Row {
 		return usage.Row{Step: h.Combined(), Label: fmt.Sprintf("%s : %s (%d)", h.Task, h.Samples[0].Name, len(h.Samples))}
 	})
 	lines := slices.Concat(usage.Table(rows), []string{"", legend}, usage.Advice(histories))
@@ -94,9 +93,8 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 }
 
 const (
-	legend           = "(N) is the number of measurements. A step without one is not listed."
-	elsewhere        = "for a TaskRun or a nested pipeline, millrace describe shows what the steps used"
-	labelPipelineRun = "tekton.dev/pipelineRun"
+	legend    = "(N) is the number of measurements. A step without one is not listed."
+	elsewhere = "for a TaskRun or a nested pipeline, millrace describe shows what the steps used"
 )
 
 type run = metav1.PartialObjectMetadata
@@ -127,7 +125,7 @@ func findRuns(ctx context.Context, client *cluster.Client, name string) (runs []
 // listTaskRuns returns the runs' TaskRuns, oldest first.
 func listTaskRuns(ctx context.Context, client *cluster.Client, runs []*run) (all []*crds.TaskRun, _ error) {
 	for some := range slices.Chunk(runs, 20) {
-		selector := labelPipelineRun + " in (" + strings.Join(pure.Map(some, (*run).GetName), ",") + ")"
+		selector := crds.LabelPipelineRun + " in (" + strings.Join(collect.Map(some, (*run).GetName), ",") + ")"
 		listed, err := cluster.List[crds.TaskRun](ctx, client.RunRequest(client.API.Get(), crds.KindTaskRun).Param("labelSelector", selector))
 		if err != nil {
 			return nil, fmt.Errorf("list TaskRuns: %w", err)

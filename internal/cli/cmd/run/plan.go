@@ -64,7 +64,7 @@ func (r *runner) readDefinitions(ctx context.Context, this *round) error {
 	if err != nil {
 		return command.UsageError{Err: err}
 	}
-	this.input.Definitions, this.files = set, append(this.files, pure.Map(set.Objects, (*lint.Object).File)...)
+	this.input.Definitions, this.files = set, append(this.files, collect.Map(set.Objects, (*lint.Object).File)...)
 	if set.Err == nil && r.Chosen.Kind != "" && set.Target.Kind != r.Chosen.Kind { // during --watch, the run was removed from its file
 		set.Err = fmt.Errorf("the files now select a %s instead of the %s in %s; undo the change, or start the command again",
 			set.Target.Kind, r.Chosen.Kind, r.Chosen.File)
@@ -74,7 +74,7 @@ func (r *runner) readDefinitions(ctx context.Context, this *round) error {
 
 // readLocalFiles adds the working tree, and what -w, --out and --secret name.
 func (r *runner) readLocalFiles(ctx context.Context, in *plan.Input) (err error) {
-	embedded := pure.Map(in.Definitions.Objects, func(o *lint.Object) string {
+	embedded := collect.Map(in.Definitions.Objects, func(o *lint.Object) string {
 		file, _ := worktree.Resolve(o.File()) // at worst, the steps check the file
 		return file
 	})
@@ -102,9 +102,9 @@ func (r *runner) readLocalFiles(ctx context.Context, in *plan.Input) (err error)
 
 // explain prints a plan's errors, and its other lines unless the previous plan had them too.
 func (r *runner) explain(p *plan.Plan, valid bool) {
-	lines := slices.Concat(pure.Map(p.Findings, command.FindingLine), p.Summary)
+	lines := slices.Concat(collect.Map(p.Findings, command.FindingLine), p.Summary)
 	if valid {
-		lines = slices.Concat(lines, pure.Map(p.Warnings, func(w string) string { return "millrace: warning: " + w }), p.Notes)
+		lines = slices.Concat(lines, collect.Map(p.Warnings, func(w string) string { return "millrace: warning: " + w }), p.Notes)
 	}
 	for i, line := range lines {
 		if i < len(p.Findings) && p.Findings[i].Severity == lint.Error || !slices.Contains(r.printed, line) {

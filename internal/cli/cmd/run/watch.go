@@ -26,7 +26,7 @@ func (r *runner) watch(ctx context.Context, this *round, options execute.Options
 	for dirs := []string(nil); ; this = r.plan(ctx) {
 		err := this.err
 		if err == nil || len(this.plan.Uploads) > 0 { // a plan that has failed early does not know the directories
-			dirs = pure.Map(this.plan.Uploads, func(s worktree.Source) string { return s.Root })
+			dirs = collect.Map(this.plan.Uploads, func(s worktree.Source) string { return s.Root })
 		}
 		options.Watcher.Track(dirs, this.files, this.input.ReadAt)
 		if err == nil {
@@ -44,7 +44,7 @@ func (r *runner) watch(ctx context.Context, this *round, options execute.Options
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		say("\n-- Changed: " + terminal.Plain(pure.List(changed), "") + "\n")
+		say("\n-- Changed: " + terminal.Plain(collect.List(changed), "") + "\n")
 		if r.UsesProjectFile() && slices.ContainsFunc(changed, isProjectFile) {
 			options.Warn("--watch keeps the flags that it started with; to apply " + project.FileName + ", start the command again")
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -21,19 +20,18 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/buildcache"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/origin"
 	"millrace/reconcile/call"
 )
 
 // observe decides what the next pod restores. It reads from the API server, which has what the previous task saved.
 func observe(ctx context.Context, p *taskrun.Pass) error {
-	annotations := pure.Merged(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run.Annotations)
+	annotations := collect.Merged(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run.Annotations)
 	listed, err := cachespec.Parse(annotations[crds.AnnotationCache])
 	if err != nil {
 		p.Notes.Put([]cache{{Use: buildcache.Use{Job: cachespec.Job{Name: crds.AnnotationCache}}, Problem: err}})
 	}
-	task, inPipeline := p.Run.Labels[layout.LabelPipelineTask]
+	task, inPipeline := p.Run.Labels[crds.LabelPipelineTask]
 	listed = slices.DeleteFunc(listed, func(c cachespec.Cache) bool { return inPipeline && !c.AppliesTo(task) })
 	if len(listed) == 0 {
 		return nil
@@ -51,7 +49,7 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	from, problem := findOrigin(ctx, p)
 	record, err := readRecord(ctx, p)
 	problem = cmp.Or(problem, err)
-	if problem != nil && call.InDoubt(problem) && !errors.Is(problem, errNoCacheClient) {
+	if problem != nil && call.InDoubt(problem) {
 		return fmt.Errorf("find the caches: %w", problem)
 	}
 	problem = cmp.Or(problem, restoreOOM(p.Run.Status))
@@ -69,8 +67,6 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	p.Notes.Put(all)
 	return nil
 }
-
-var errNoCacheClient = errors.New("the controller's Client does not implement CacheClient")
 
 // readRecord returns an empty record if there is none, and with an error.
 func readRecord(ctx context.Context, p *taskrun.Pass) (*crds.ResolutionRequest, error) {
@@ -113,9 +109,6 @@ func (a warnOfProblems) Perform(_ context.Context, p *taskrun.Pass) (replan bool
 }
 
 func writeRecord(ctx context.Context, p *taskrun.Pass, saved []buildcache.Entry) error {
-	if p.API.Caches == nil {
-		return errNoCacheClient
-	}
 	record, err := readRecord(ctx, p)
 	if err == nil && record.Name == "" {
 		record.TypeMeta = metav1.TypeMeta{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest}
@@ -143,7 +136,7 @@ func writeRecord(ctx context.Context, p *taskrun.Pass, saved []buildcache.Entry)
 	if err != nil {
 		return err
 	}
-	return p.API.Caches.MergeRequestStatus(ctx, p.Named(record.Name), patch)
+	return p.API.MergeRequestStatus(ctx, p.Named(record.Name), patch)
 }
 
 // An ancestor is the part of a PipelineRun that its origin is read from.
@@ -158,9 +151,6 @@ type ancestor struct {
 // findOrigin returns the origin of the run's top-level PipelineRun, or else its own. A child's metadata does not count,
 // because its Task and taskRunSpecs can supply it.
 func findOrigin(ctx context.Context, p *taskrun.Pass) (origin.Origin, error) {
-	if p.API.Caches == nil {
-		return origin.Orphan(), errNoCacheClient
-	}
 	owner := origin.Parent(crds.KindTaskRun, p.Run)
 	if owner == nil {
 		return originOf(&p.Observation), nil
@@ -179,14 +169,6 @@ func findOrigin(ctx context.Context, p *taskrun.Pass) (origin.Origin, error) {
 	return origin.Orphan(), nil
 }
 
-// getAncestor also reads the status if it can, which the released CacheClient does not return.
 func getAncestor(ctx context.Context, p *taskrun.Pass, name string) (*ancestor, error) {
-	if p.API.Tekton != nil {
-		return call.Get[ancestor](ctx, p.API.Tekton.Get().Namespace(p.Run.Namespace).Resource(crds.ResourcePipelineRuns).Name(name), crds.KindPipelineRun)
-	}
-	run, err := p.API.Caches.GetPipelineRunMetadata(ctx, p.Named(name))
-	if err != nil {
-		return nil, err
-	}
-	return &ancestor{ObjectMeta: run.ObjectMeta}, nil
+	return call.Get[ancestor](ctx, p.API.Tekton().Get().Namespace(p.Run.Namespace).Resource(crds.ResourcePipelineRuns).Name(name), crds.KindPipelineRun)
 }

@@ -28,7 +28,7 @@ import (
 // scan returns what the container that saves caches needs to look for secrets in them. Both may be nil.
 func TaskRuns(count func(reports string), scan func(*pod.Draft) pod.StepAddition) taskrun.Feature {
 	return taskrun.Feature{
-		Plan: plan.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime},
+		Plan: planner.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime},
 		Pod:  pod.Feature{Add: func(d *pod.Draft) pod.Addition { return addToPod(d, scan) }},
 
 		ObservePodInputs: observe, Rejected: dropCaches,
@@ -52,41 +52,41 @@ type cache struct {
 }
 
 // originOf returns where the code of a run outside a pipeline comes from.
-func originOf(o *plan.Observation) origin.Origin {
+func originOf(o *planner.Observation) origin.Origin {
 	return origin.Decide(o.Run, o.Run.Status.Annotations, cmp.Or(o.Task, &crds.Task{}).Annotations, o.Defaults)
 }
 
 // recordOrigin adds the run's origin to its first status, for the pods of its retries.
-func recordOrigin(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
-	if pl.State == plan.Unresolved && len(notes.Get[[]cache](pl.Notes)) > 0 && origin.Undecided(pl.Run, next.Annotations) {
-		next.Annotations = pure.Merged(next.Annotations, originOf(&pl.Observation).Record())
+func recordOrigin(pl *planner.Planner, next *crds.TaskRunStatus) (planner.Plan, bool) {
+	if pl.State == planner.Unresolved && len(notes.Get[[]cache](pl.Notes)) > 0 && origin.Undecided(pl.Run, next.Annotations) {
+		next.Annotations = collect.Merged(next.Annotations, originOf(&pl.Observation).Record())
 	}
-	return plan.Plan{}, false
+	return planner.Plan{}, false
 }
 
 // overrideForPod replaces a pod whose restore ran out of memory, and waits for a complete pod to save its caches.
-func overrideForPod(pl *plan.Planner) (plan.Plan, bool) {
-	if pl.State != plan.HasPod || pl.Pod.DeletionTimestamp != nil || !status.HasContainer(pl.Pod, layout.SaveContainer) {
-		return plan.Plan{}, false
+func overrideForPod(pl *planner.Planner) (planner.Plan, bool) {
+	if pl.State != planner.HasPod || pl.Pod.DeletionTimestamp != nil || !status.HasContainer(pl.Pod, layout.SaveContainer) {
+		return planner.Plan{}, false
 	}
 	if withoutCaches, ok := withRestoreOOM(pl.Run.Status, pl.Pod); ok && !status.PodStarted(pl.Pod) && !status.StepsStarted(pl.Run.Status.Steps) {
 		p := pl.PatchStatus("the pod cannot restore its caches", withoutCaches)
-		p.Actions, p.Requeue = append(p.Actions, plan.DeleteIfUnchanged(pl.Pod)), time.Second
+		p.Actions, p.Requeue = append(p.Actions, planner.DeleteIfUnchanged(pl.Pod)), time.Second
 		return p, true
 	}
 	if !status.IsComplete(pl.Pod) {
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	}
 	wait := saveWait(pl.Pod, pl.Clock.Timeout, pl.Clock.Now)
 	if pl.Clock.Timeout > 0 { // a slow save must not fail a task whose steps have succeeded
 		wait = min(wait, pl.Clock.Deadline(pl.StatusForPod().StartTime).Sub(pl.Clock.Now))
 	}
-	return plan.Plan{Why: "the pod saves its caches", Requeue: pl.CapDelayIfPodUncached(wait)}, wait > 0
+	return planner.Plan{Why: "the pod saves its caches", Requeue: pl.CapDelayIfPodUncached(wait)}, wait > 0
 }
 
 // restoreTime returns the time that the attempt has spent restoring caches, which must not make it time out. Beyond half of the
 // timeout, the kubelet would stop the pod.
-func restoreTime(pl *plan.Planner) time.Duration {
+func restoreTime(pl *planner.Planner) time.Duration {
 	if !pl.OwnsPod() || !pl.Run.HasStarted() {
 		return 0
 	}
@@ -94,7 +94,7 @@ func restoreTime(pl *plan.Planner) time.Duration {
 }
 
 // report records the saved states before the status write, which starts the next task.
-func report(pl *plan.Planner, out *plan.Outcome) {
+func report(pl *planner.Planner, out *planner.Outcome) {
 	var saved []buildcache.Entry
 	out.Status, saved = withCaches(pl.Run, out.Status, pl.Pod, pl.Clock.Now)
 	if len(saved) > 0 && (out.Condition.Status == corev1.ConditionTrue || status.PodFailed(pl.Pod)) {
@@ -108,8 +108,8 @@ func report(pl *plan.Planner, out *plan.Outcome) {
 // dropCaches makes the next plan try a pod without caches, if their containers and volumes could be why a pod was rejected.
 // A later reconcile tries them again.
 func dropCaches(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
-	if !status.HasContainer(rejected, layout.SaveContainer) || rejection.WebhookAway(err) || plan.IsOutage(err) ||
-		!plan.IsQuotaExceeded(err) && !plan.MayRejectImageVolume(err) && !apierrors.IsRequestEntityTooLargeError(err) {
+	if !status.HasContainer(rejected, layout.SaveContainer) || rejection.WebhookAway(err) || planner.IsOutage(err) ||
+		!planner.IsQuotaExceeded(err) && !planner.MayRejectImageVolume(err) && !apierrors.IsRequestEntityTooLargeError(err) {
 		return false
 	}
 	problem := fmt.Errorf("the API server rejects the pod with the containers %s and %s; set their resources in default-container-resource-requirements, "+

@@ -124,7 +124,7 @@ func withStatesOf(created *corev1.Pod, uses []buildcache.Use) []buildcache.Use {
 // checkParams rejects a param whose value is not in the cache's name, because runs with different values would share the cache.
 // A default is the same in every run, unless the task is embedded, where the pipeline's param replaces it.
 func checkParams(d *pod.Draft, c cache) error {
-	embedded := d.Run.Spec.TaskSpec != nil && d.Run.Labels[layout.LabelPipelineTask] != ""
+	embedded := d.Run.Spec.TaskSpec != nil && d.Run.Labels[crds.LabelPipelineTask] != ""
 	for _, name := range c.Params {
 		i := slices.IndexFunc(d.Run.Spec.Params, func(p crds.Param) bool { return p.Name == name })
 		usable := !embedded && slices.ContainsFunc(d.Spec.Params, func(p crds.ParamSpec) bool { return p.Name == name })

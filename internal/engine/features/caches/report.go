@@ -94,10 +94,10 @@ func blameCache(pod *corev1.Pod, use buildcache.Use, r *cachespec.Report, now ti
 func withCaches(run *crds.TaskRun, next crds.TaskRunStatus, pod *corev1.Pod, now time.Time) (_ crds.TaskRunStatus, saved []buildcache.Entry) {
 	uses := usesOf(pod)
 	reports := cacheReports(pod, uses)
-	task, seconds := cmp.Or(run.Labels[layout.LabelPipelineTask], run.Labels[crds.LabelTask]), stepSeconds(next.Steps)
+	task, seconds := cmp.Or(run.Labels[crds.LabelPipelineTask], run.Labels[crds.LabelTask]), stepSeconds(next.Steps)
 	for i, use := range uses {
 		r := &reports[i]
-		if r.Digest != "" && slices.ContainsFunc(next.Steps, func(s crds.StepState) bool { return status.StepFailed(s.Terminated) }) { // also with onError
+		if r.Digest != "" && slices.ContainsFunc(next.Steps, func(s crds.StepState) bool { return crds.StepFailed(s.Terminated) }) { // also with onError
 			r.Digest = ""
 			r.Warn("not saved: a step failed")
 		} else if r.Digest != "" && !status.PodFailed(pod) {
@@ -126,7 +126,7 @@ func withCaches(run *crds.TaskRun, next crds.TaskRunStatus, pod *corev1.Pod, now
 		}
 	}
 	if raw, err := json.Marshal(reports); err == nil && len(reports) > 0 {
-		next.Annotations = pure.Merged(next.Annotations, map[string]string{crds.StatusCaches: string(raw)})
+		next.Annotations = collect.Merged(next.Annotations, map[string]string{crds.StatusCaches: string(raw)})
 	}
 	return next, saved
 }
@@ -206,7 +206,7 @@ func withRestoreOOM(next crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunStatu
 	if err != nil || len(uses) == 0 || slices.ContainsFunc(uses, func(use buildcache.Use) bool { return use.Shared }) {
 		return next, false
 	}
-	next.Annotations = pure.Merged(next.Annotations, map[string]string{crds.StatusCaches: string(raw)})
+	next.Annotations = collect.Merged(next.Annotations, map[string]string{crds.StatusCaches: string(raw)})
 	return next, true
 }
 

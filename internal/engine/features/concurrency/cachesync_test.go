@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/variables"
-	"millrace/reconcile/call"
 )
 
 // joinAll creates three runs and adds them to a concurrency group with limit 3, without calling Admit.
@@ -19,7 +19,7 @@ func (r *fixture) joinAll() {
 	for _, name := range []string{"a", "b", "c"} {
 		run := r.runs[name]
 		labels, annotations, _ := Join(crds.KindTaskRun, run, r.Arrival(run, nil), variables.New, time.Now())
-		run.Labels, run.Annotations = call.Merged(run.Labels, labels), call.Merged(run.Annotations, annotations)
+		run.Labels, run.Annotations = collect.Merged(run.Labels, labels), collect.Merged(run.Annotations, annotations)
 		r.store(run)
 	}
 }

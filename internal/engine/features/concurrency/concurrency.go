@@ -1,5 +1,4 @@
-// Package groups holds a run until its concurrency group has a free slot. The released package concurrency keeps the queues.
-package groups
+package concurrency
 
 import (
 	"slices"
@@ -9,7 +8,6 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/base/externalqueue"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/failure"
@@ -19,51 +17,51 @@ import (
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/taskrun"
 	taskfailure "millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/variables"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler. If groups is nil, runs join their groups but do not wait.
-func TaskRuns(groups *concurrency.Groups) taskrun.Feature {
-	return taskrun.Feature{Plan: plan.Feature{Hold: holdTaskRun, Start: joinTaskRun}, Observe: observer{groups}.taskRun}
+func TaskRuns(groups *Groups) taskrun.Feature {
+	return taskrun.Feature{Plan: taskplanner.Feature{Hold: holdTaskRun, Start: joinTaskRun}, Observe: observer{groups}.taskRun}
 }
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
-func PipelineRuns(groups *concurrency.Groups) pipelinerun.Feature {
+func PipelineRuns(groups *Groups) pipelinerun.Feature {
 	return pipelinerun.Feature{
 		Plan:     planner.Feature{Override: cancelIfStoppedInQueue, Hold: holdPipelineRun, Start: joinPipelineRun},
 		Children: children.Feature{Inherit: inherit}, Observe: observer{groups}.pipelineRun,
 	}
 }
 
-// An arrival is the resourceVersion that will order a run in its queue. The other note is the *concurrency.Wait of a queued run.
+// An arrival is the resourceVersion that will order a run in its queue. The other note is the *Wait of a queued run.
 type arrival string
 
 const whyJoin, whyWait = "the run joins its concurrency group", "the run waits for its concurrency group"
 
-func joinTaskRun(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
-	if pl.State != plan.Unresolved {
-		return plan.Plan{}, false
+func joinTaskRun(pl *taskplanner.Planner, next *crds.TaskRunStatus) (taskplanner.Plan, bool) {
+	if pl.State != taskplanner.Unresolved {
+		return taskplanner.Plan{}, false
 	}
 	vars := func() variables.Set {
 		return taskspec.WithContext(pl.Run, taskspec.RunVariables(pl.Run, next.TaskSpec))
 	}
-	labels, annotations, err := concurrency.Join(crds.KindTaskRun, pl.Run, string(notes.Get[arrival](pl.Notes)), vars, pl.Clock.Now)
+	labels, annotations, err := Join(crds.KindTaskRun, pl.Run, string(notes.Get[arrival](pl.Notes)), vars, pl.Clock.Now)
 	if err != nil {
 		return pl.FailWithTaskMetadata(taskfailure.Invalid("%v", err)), true
 	}
-	patch := plan.PatchMetadata{Labels: labels, Annotations: annotations}
-	return plan.Plan{Why: whyJoin, Actions: []plan.Action{patch}, Requeue: time.Millisecond}, labels != nil
+	patch := taskplanner.PatchMetadata{Labels: labels, Annotations: annotations}
+	return taskplanner.Plan{Why: whyJoin, Actions: []taskplanner.Action{patch}, Requeue: time.Millisecond}, labels != nil
 }
 
-func holdTaskRun(pl *plan.Planner) (plan.Plan, bool) {
-	wait := notes.Get[*concurrency.Wait](pl.Notes)
+func holdTaskRun(pl *taskplanner.Planner) (taskplanner.Plan, bool) {
+	wait := notes.Get[*Wait](pl.Notes)
 	if wait == nil {
-		return plan.Plan{}, false
+		return taskplanner.Plan{}, false
 	}
-	p := plan.Plan{Why: whyWait}
+	p := taskplanner.Plan{Why: whyWait}
 	if wait.Message != "" {
 		p = pl.PatchStatus(p.Why, pl.WithCondition(pl.Run.Status, status.InProgress(crds.ReasonQueued, wait.Message)))
 	}
@@ -73,7 +71,7 @@ func holdTaskRun(pl *plan.Planner) (plan.Plan, bool) {
 
 func joinPipelineRun(p *planner.Planner, s *scope.Scope, _ *crds.PipelineSpec) (planner.Plan, bool) {
 	vars := func() variables.Set { return s.Vars }
-	labels, annotations, err := concurrency.Join(crds.KindPipelineRun, s.Run, string(notes.Get[arrival](p.Notes)), vars, p.Now)
+	labels, annotations, err := Join(crds.KindPipelineRun, s.Run, string(notes.Get[arrival](p.Notes)), vars, p.Now)
 	if err != nil {
 		return p.FailUnstartedRun(failure.Invalid("PipelineRun %s can't be Run: %v", runinfo.Key(p.Run), err)), true
 	}
@@ -81,20 +79,20 @@ func joinPipelineRun(p *planner.Planner, s *scope.Scope, _ *crds.PipelineSpec) (
 		return planner.Plan{}, false
 	}
 	inherited := p.InheritedMetadata()
-	patch := planner.PatchMetadata{Labels: pure.Merged(inherited.Labels, labels), Annotations: pure.Merged(inherited.Annotations, annotations)}
+	patch := planner.PatchMetadata{Labels: collect.Merged(inherited.Labels, labels), Annotations: collect.Merged(inherited.Annotations, annotations)}
 	return planner.Plan{Why: whyJoin, Actions: []planner.Action{patch}, Requeue: time.Millisecond}, true
 }
 
 // cancelIfStoppedInQueue ends a run that was gracefully stopped or cancelled before it started.
 func cancelIfStoppedInQueue(p *planner.Planner) (planner.Plan, bool) {
-	if p.Run.Status.PipelineSpec != nil || !runinfo.IsEndingGracefully(p.Run) || !concurrency.Joined(p.Run) {
+	if p.Run.Status.PipelineSpec != nil || !runinfo.IsEndingGracefully(p.Run) || !Joined(p.Run) {
 		return planner.Plan{}, false
 	}
 	return p.FailEarly(p.StatusBuilder().Cancelled()), true
 }
 
 func holdPipelineRun(p *planner.Planner) (planner.Plan, bool) {
-	wait := notes.Get[*concurrency.Wait](p.Notes)
+	wait := notes.Get[*Wait](p.Notes)
 	if awaitsAdmission(p.Run) {
 		return joinWhilePending(p, wait), true
 	}
@@ -103,7 +101,7 @@ func holdPipelineRun(p *planner.Planner) (planner.Plan, bool) {
 	}
 	next := planner.Plan{Why: whyWait}
 	if wait.Message != "" {
-		next = p.WriteStatus(next.Why, p.StatusBuilder().WithCondition(runstatus.Ongoing(crds.ReasonQueued, wait.Message)))
+		next = p.PatchStatus(next.Why, p.StatusBuilder().WithCondition(runstatus.Ongoing(crds.ReasonQueued, wait.Message)))
 	}
 	next.Requeue = wait.Retry
 	return next, true
@@ -116,13 +114,13 @@ func awaitsAdmission(run *crds.PipelineRun) bool {
 
 // joinWhilePending keeps such a run pending, but lets it join its group, so that cancel-in-progress applies to it.
 // An invalid run does not join. It fails only after admission, because its definitions may still change.
-func joinWhilePending(p *planner.Planner, wait *concurrency.Wait) planner.Plan {
+func joinWhilePending(p *planner.Planner, wait *Wait) planner.Plan {
 	const group = crds.AnnotationConcurrencyGroup
-	next := p.WriteStatus("another controller queues the run", p.PendingStatus())
+	next := p.PatchStatus("another controller queues the run", p.PendingStatus())
 	switch admitted := p.Assuming(""); {
 	case wait != nil:
 		next.Requeue = wait.Retry
-	case concurrency.Joined(p.Run):
+	case Joined(p.Run):
 	case p.Run.Annotations[group] != "" || admitted.InheritedMetadata().Annotations[group] != "":
 		start := admitted.StartRun()
 		if lookups := planner.DefinitionLookups(start); planner.HasLookups(lookups) {
@@ -145,9 +143,9 @@ func needsAdmission(a planner.Action) bool {
 
 // inherit replaces the parent's group membership in a child's metadata with the slots that its ancestors hold.
 func inherit(labels, annotations map[string]string, parent *crds.PipelineRun) {
-	if parent.Labels[concurrency.Label] == "" && parent.Annotations[crds.AnnotationParentQueues] == "" {
-		concurrency.Strip(labels, annotations) // all that Inherit would change, at less cost
+	if parent.Labels[Label] == "" && parent.Annotations[crds.AnnotationParentQueues] == "" {
+		crds.StripGroupMembership(labels, annotations) // all that Inherit would change, at less cost
 		return
 	}
-	concurrency.Inherit(labels, annotations, parent)
+	Inherit(labels, annotations, parent)
 }

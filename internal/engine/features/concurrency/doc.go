@@ -22,5 +22,7 @@
 //     again after a slot holder fails or is deleted, because that run's pod may not be cached.
 //     The runs of a group share one list, and one backoff if it fails.
 //
+// [TaskRuns] and [PipelineRuns] attach the feature to the reconcilers, and [Groups] keeps the queues.
+//
 // A group belongs to one namespace, and therefore to one shard.
 package concurrency

@@ -14,7 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/reconcile"
+	"millrace/internal/engine/timing"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
@@ -245,9 +245,9 @@ func (g *Groups) decideAdmission(group groupKey, run metav1.Object) (d admission
 	case !g.syncStates[group].isDone() && (free || len(superseded) > 0):
 		d.needsCacheSync, d.wait.Retry = true, time.Second
 	case slices.Contains(superseded, m):
-		d.supersededBy, d.runsToCancel, d.wait = newest.key.Name, []member{*m}, &Wait{Retry: reconcile.Pause(age)}
+		d.supersededBy, d.runsToCancel, d.wait = newest.key.Name, []member{*m}, &Wait{Retry: timing.Pause(age)}
 	case m == newest && len(superseded) > 0:
-		d.supersededBy, d.wait.Retry = newest.key.Name, reconcile.Pause(age) // retry until the cache shows the runs as cancelled
+		d.supersededBy, d.wait.Retry = newest.key.Name, timing.Pause(age) // retry until the cache shows the runs as cancelled
 		for _, older := range superseded {
 			d.runsToCancel = append(d.runsToCancel, *older)
 		}

@@ -22,8 +22,8 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/variables"
-	"millrace/reconcile/call"
 	"millrace/wire"
 )
 
@@ -137,7 +137,7 @@ func (r *fixture) admit(names, want string) {
 	for name := range strings.SplitSeq(names, "") {
 		run := r.runs[name]
 		if labels, annotations, _ := Join(crds.KindTaskRun, run, r.Arrival(run, run.Status.Annotations), variables.New, time.Now()); labels != nil {
-			run.Labels, run.Annotations = call.Merged(run.Labels, labels), call.Merged(run.Annotations, annotations)
+			run.Labels, run.Annotations = collect.Merged(run.Labels, labels), collect.Merged(run.Annotations, annotations)
 			r.store(run)
 		}
 		if wait := must(r.Admit(r.t.Context(), run)); wait == nil {
@@ -287,7 +287,7 @@ func TestCopiedRunDropsTheOriginalsCancellationMessage(t *testing.T) {
 			run.OwnerReferences = []metav1.OwnerReference{{Kind: parent, Controller: new(true)}}
 		}
 		_, annotations, err := Join(crds.KindPipelineRun, run, "", variables.New, time.Now())
-		if got := call.Merged(run.Annotations, annotations)[crds.AnnotationStatusMessage]; err != nil || (got == "") != cleared {
+		if got := collect.Merged(run.Annotations, annotations)[crds.AnnotationStatusMessage]; err != nil || (got == "") != cleared {
 			t.Errorf("owner %q: message %q, error %v", parent, got, err)
 		}
 	}

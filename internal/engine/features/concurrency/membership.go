@@ -17,8 +17,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/variables"
-	"millrace/reconcile/call"
 )
 
 // Label is the key of the label that holds a hash of a run's group name.
@@ -97,12 +97,12 @@ func hasParent(run metav1.Object) bool {
 	return owner != nil && owner.Kind == crds.KindPipelineRun
 }
 
-// WithArrival returns a run's status annotations with [AnnotationArrival] added.
+// WithArrival returns a run's status annotations with [crds.StatusArrival] added.
 func WithArrival(status map[string]string, arrival string) map[string]string {
 	if arrival == "" {
 		return status
 	}
-	return call.Merged(status, map[string]string{AnnotationArrival: arrival})
+	return collect.Merged(status, map[string]string{crds.StatusArrival: arrival})
 }
 
 // expandGroupName substitutes the variables in a group name. An unknown variable is an error,
@@ -134,7 +134,7 @@ func Inherit(labels, annotations map[string]string, parent metav1.Object) {
 			annotations[name] = value
 		}
 	}
-	Strip(labels, annotations)
+	crds.StripGroupMembership(labels, annotations)
 	ancestorGroups := ancestorGroupHashes(parent)
 	if Joined(parent) {
 		ancestorGroups = append(ancestorGroups, parent.GetLabels()[Label])
@@ -147,11 +147,4 @@ func Inherit(labels, annotations map[string]string, parent metav1.Object) {
 	if len(ancestorGroups) > 0 {
 		annotations[crds.AnnotationParentQueues] = strings.Join(ancestorGroups, " ")
 	}
-}
-
-// Strip removes the metadata that this package writes.
-func Strip(labels, annotations map[string]string) {
-	maps.DeleteFunc(labels, func(name, _ string) bool { return name == Label || strings.HasPrefix(name, crds.LabelSlot) })
-	delete(annotations, crds.AnnotationQueueTicket)
-	delete(annotations, crds.AnnotationParentQueues)
 }

@@ -1,4 +1,4 @@
-package groups
+package concurrency
 
 import (
 	"context"
@@ -7,20 +7,19 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/taskrun"
 )
 
 // An observer requests a slot for a run that has joined a group. For any other run, it notes the run's arrival.
-type observer struct{ groups *concurrency.Groups }
+type observer struct{ groups *Groups }
 
 func (o observer) taskRun(ctx context.Context, p *taskrun.Pass) (held bool, _ error) {
 	run := p.Run
 	canStart := run.Status.TaskSpec == nil && p.Pod == nil && run.Spec.Status == "" && run.DeletionTimestamp == nil && !run.IsDone() && p.DecodeErr == nil
 	switch {
 	case !canStart, o.groups == nil:
-	case concurrency.Joined(run):
+	case Joined(run):
 		return o.admit(ctx, run, &p.Notes)
 	default:
 		p.WhileResolving = o.arrive(run, run.Status.Annotations, &p.Notes)
@@ -30,7 +29,7 @@ func (o observer) taskRun(ctx context.Context, p *taskrun.Pass) (held bool, _ er
 
 func (o observer) pipelineRun(ctx context.Context, p *pipelinerun.Pass) (held bool, _ error) {
 	run := p.Run
-	if note := run.Annotations[crds.AnnotationStatusMessage]; note != "" && concurrency.Joined(run) {
+	if note := run.Annotations[crds.AnnotationStatusMessage]; note != "" && Joined(run) {
 		p.CancelNote = note
 	}
 	if awaitsAdmission(run) && run.Annotations[crds.AnnotationConcurrencyGroup] != "" {
@@ -38,7 +37,7 @@ func (o observer) pipelineRun(ctx context.Context, p *pipelinerun.Pass) (held bo
 	}
 	switch {
 	case !p.NeedsPipeline(), o.groups == nil:
-	case !concurrency.Joined(run):
+	case !Joined(run):
 		p.WhileResolving = o.arrive(run, run.Status.Annotations, &p.Notes)
 	case (run.Spec.Status == "" || awaitsAdmission(run)) && run.DeletionTimestamp == nil:
 		return o.admit(ctx, run, &p.Notes)
@@ -56,5 +55,5 @@ func (o observer) admit(ctx context.Context, run metav1.Object, all *notes.Set) 
 func (o observer) arrive(run metav1.Object, statusAnnotations map[string]string, all *notes.Set) map[string]string {
 	version := o.groups.Arrival(run, statusAnnotations)
 	all.Put(arrival(version))
-	return concurrency.WithArrival(nil, version)
+	return WithArrival(nil, version)
 }

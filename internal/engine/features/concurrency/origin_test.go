@@ -18,7 +18,7 @@ func (r *fixture) markOrigin(name string, letter byte) {
 	run := r.runs[name]
 	if event, ok := map[byte]string{'P': "pull_request", 'M': "push", 'I': "incoming"}[letter]; ok {
 		run.Labels = map[string]string{pac.Repository: "shop", pac.State: "started"}
-		run.Annotations = pure.Merged(run.Annotations, map[string]string{
+		run.Annotations = collect.Merged(run.Annotations, map[string]string{
 			pac.Repository: "shop", pac.EventType: event, pac.PullRequest: "12", pac.SourceBranch: "main", pac.TargetBranch: "main",
 			pac.URL: "team", pac.SourceURL: map[byte]string{'P': "fork", 'M': "team"}[letter],
 		})
@@ -26,7 +26,7 @@ func (r *fixture) markOrigin(name string, letter byte) {
 		run.Labels = map[string]string{"triggers.tekton.dev/eventlistener": "push", "triggers.tekton.dev/trigger": "ci"}
 	}
 	if branch, ok := map[byte]string{'B': "main", 'R': "pr-12"}[letter]; ok {
-		run.Annotations = pure.Merged(run.Annotations, map[string]string{crds.AnnotationCacheBranch: branch})
+		run.Annotations = collect.Merged(run.Annotations, map[string]string{crds.AnnotationCacheBranch: branch})
 	}
 	r.store(run)
 }
@@ -95,7 +95,7 @@ func TestTaskOfARerunWaitsAndSaysWhy(t *testing.T) {
 				r.createIn("", parent)
 				r.markOrigin(parent, origins[i])
 				if i == 1 {
-					r.runs[parent].Annotations = pure.Merged(r.runs[parent].Annotations, map[string]string{crds.AnnotationCopied: "true"})
+					r.runs[parent].Annotations = collect.Merged(r.runs[parent].Annotations, map[string]string{crds.AnnotationCopied: "true"})
 					r.store(r.runs[parent])
 				}
 				r.task(parent, "ab"[i:i+1], "g", crds.ConcurrencyCancel)

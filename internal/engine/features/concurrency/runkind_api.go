@@ -14,6 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/base/externalqueue"
+	"millrace/internal/engine/runclient"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
@@ -168,7 +169,7 @@ func (s *runKind) cancelRun(ctx context.Context, m member, supersededBy string) 
 	}
 	patch, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
 	if err == nil {
-		_, err = call.Write(ctx, s.api.Patch(types.MergePatchType).Namespace(m.key.Namespace).Resource(s.cache.Name()).Name(m.key.Name), patch)
+		_, err = runclient.Write(ctx, s.api.Patch(types.MergePatchType).Namespace(m.key.Namespace).Resource(s.cache.Name()).Name(m.key.Name), patch)
 	}
 	return err
 }

@@ -16,10 +16,6 @@ import (
 	"millrace/wire"
 )
 
-// AnnotationArrival is a status annotation that stores [Groups.Arrival] while a run waits
-// for a resolver, so that the run keeps its place after a restart.
-const AnnotationArrival = crds.StatusArrival
-
 // An unjoinedRun has neither joined a group nor started. A Task or Pipeline that it has not
 // resolved yet may name its group, so newer runs of that group must wait for it.
 type unjoinedRun struct {
@@ -100,7 +96,7 @@ func (g *Groups) Arrival(run metav1.Object, status map[string]string) string {
 	if seen := g.unjoinedRuns.byUID[run.GetUID()]; seen != nil {
 		version = earlierResourceVersion(version, seen.firstResourceVersion)
 	}
-	return earlierResourceVersion(version, status[AnnotationArrival])
+	return earlierResourceVersion(version, status[crds.StatusArrival])
 }
 
 func earlierResourceVersion(version, other string) string {
@@ -140,7 +136,7 @@ func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Gl
 		return
 	}
 	n.decodedResourceVersion, n.name, n.created = run.ResourceVersion, s.describeRun(run.Name), run.CreationTimestamp.Time
-	n.firstResourceVersion = earlierResourceVersion(n.firstResourceVersion, run.Status.Annotations[AnnotationArrival])
+	n.firstResourceVersion = earlierResourceVersion(n.firstResourceVersion, run.Status.Annotations[crds.StatusArrival])
 	manager := cmp.Or(run.Spec.ManagedBy, crds.ManagedBy)
 	managed := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
 	// A run with a spec.status is pending or cancelled, so no group waits for it. Neither does a group wait for an upload.

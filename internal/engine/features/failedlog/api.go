@@ -32,17 +32,15 @@ func (a readTail) String() string { return "read the log of " + a.Container }
 // Perform does not fail, because the run's outcome must not depend on its log.
 func (a readTail) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ error) {
 	tail := logTail{container: a.Container}
-	if p.API.Core != nil {
-		ctx, cancel := context.WithTimeout(ctx, readTimeout)
-		defer cancel()
-		// The runtime splits long lines into pieces of 16 KiB, and each piece counts as a line.
-		log, err := call.Body(p.API.Core.Get().MaxRetries(0).Namespace(p.Pod.Namespace).Resource("pods").Name(p.Pod.Name).SubResource("log").
-			Param("container", a.Container).Param("tailLines", strconv.Itoa(maxLines)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
-		if err != nil {
-			p.Event(corev1.EventTypeWarning, "LogNotKept", "cannot read the log of "+a.Container+": "+err.Error())
-		} else {
-			tail.text = lastLines(log)
-		}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	// The runtime splits long lines into pieces of 16 KiB, and each piece counts as a line.
+	log, err := call.Body(p.API.Core().Get().MaxRetries(0).Namespace(p.Pod.Namespace).Resource("pods").Name(p.Pod.Name).SubResource("log").
+		Param("container", a.Container).Param("tailLines", strconv.Itoa(maxLines)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
+	if err != nil {
+		p.Event(corev1.EventTypeWarning, "LogNotKept", "cannot read the log of "+a.Container+": "+err.Error())
+	} else {
+		tail.text = lastLines(log)
 	}
 	p.Notes.Put(tail)
 	return true, nil

@@ -30,7 +30,7 @@ type keeper struct{ masks func(*corev1.Pod) bool }
 // TaskRuns attaches the feature to the TaskRun reconciler. It keeps only the log of a pod for which masks is true.
 func TaskRuns(masks func(*corev1.Pod) bool) taskrun.Feature {
 	k := keeper{masks}
-	return taskrun.Feature{Plan: plan.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
+	return taskrun.Feature{Plan: planner.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
 }
 
 // A logTail is the note of a reconcile that has tried to read the log.
@@ -39,22 +39,22 @@ type logTail struct{ container, text string }
 func isWanted(run *crds.TaskRun) bool { return run.Annotations[crds.AnnotationKeepFailedLog] == "true" }
 
 // keepLog reads the log before any action of a plan that fails the run, because one of them may delete the pod.
-func (k keeper) keepLog(pl *plan.Planner, p plan.Plan) plan.Plan {
+func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	if !isWanted(pl.Run) || !pl.OwnsPod() || !k.masks(pl.Pod) || pl.StoreErr != nil || pl.NodeProblem() != "" {
 		return p
 	}
 	i, final := pl.FailureWrite(p)
 	container := failedContainer(pl.Pod)
-	if i < 0 || container == "" || pl.Run.IsCancelled() && !strings.HasSuffix(string(pl.Run.Spec.StatusMessage), "has timed out.") {
+	if i < 0 || container == "" || pl.Run.IsCancelled() && !crds.CancelledByTimeout(pl.Run.Spec.StatusMessage) {
 		return p
 	}
 	switch tail := notes.Get[logTail](pl.Notes); {
 	case tail.container != container:
-		return plan.Plan{Why: "the run keeps the log of its failed step", Actions: []plan.Action{readTail{container}}}
+		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{readTail{container}}}
 	case tail.text != "":
-		final.Annotations = pure.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container})
+		final.Annotations = collect.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container})
 		p.Actions = slices.Clone(p.Actions)
-		p.Actions[i] = plan.PatchStatus{Status: final}
+		p.Actions[i] = planner.PatchStatus{Status: final}
 	}
 	return p
 }
@@ -64,7 +64,7 @@ func failedContainer(pod *corev1.Pod) string {
 	for i := range pod.Spec.Containers {
 		name := pod.Spec.Containers[i].Name
 		state := status.ContainerStatus(pod, name).State
-		if layout.IsStep(name) && (status.StepFailed(state.Terminated) || state.Running != nil && !status.StepsAreBlocked(pod)) {
+		if layout.IsStep(name) && (crds.StepFailed(state.Terminated) || state.Running != nil && !status.StepsAreBlocked(pod)) {
 			return name
 		}
 	}

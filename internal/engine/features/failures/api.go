@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,7 +11,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun"
-	"millrace/internal/engine/pipelinerun/planner"
 )
 
 // addCause adds causeResult to the results of a failed child, if a finally task can read it.
@@ -34,7 +32,7 @@ func explain(ctx context.Context, p *pipelinerun.Pass, parent *crds.PipelineRun,
 	}
 	switch run := child.(type) {
 	case *crds.TaskRun:
-		cancelled := run.IsCancelled() && !strings.HasSuffix(string(run.Spec.StatusMessage), planner.TimedOutSuffix)
+		cancelled := run.IsCancelled() && !crds.CancelledByTimeout(run.Spec.StatusMessage)
 		if reason := crds.TaskRunReason(run.Succeeded().Reason); run.IsFailed() && reason != crds.TaskRunReasonFailureIgnored &&
 			(!cancelled || reason != crds.TaskRunReasonCancelled) {
 			return []string{taskRunEntry(prefix+labelOf(parent, run, run.Spec.Params), run)}, nil

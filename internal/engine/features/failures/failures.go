@@ -25,7 +25,6 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/pipelinerun/runinfo"
 )
 
 // These constants keep the text small enough for a notification.
@@ -101,7 +100,7 @@ func entriesOf(d *dag.DAG, t *dag.Task) (entries []string) {
 // entry returns one line, and then the indented lines of the log.
 func entry(task, reason, message string, log ...string) string {
 	heading := oneLine(strings.TrimSuffix(task+": "+cmp.Or(reason, "Failed")+": "+message, ": "))
-	return strings.Join(append([]string{heading}, pure.Map(log[max(0, len(log)-maxLogLines):], oneLine)...), "\n  | ")
+	return strings.Join(append([]string{heading}, collect.Map(log[max(0, len(log)-maxLogLines):], oneLine)...), "\n  | ")
 }
 
 // oneLine replaces control characters, so that a message cannot start another entry.
@@ -137,7 +136,7 @@ func taskRunEntry(label string, run *crds.TaskRun) string {
 
 // labelOf names a child by its pipeline task, and by its combination if that task has a matrix, as in test[os=linux].
 func labelOf(parent *crds.PipelineRun, child metav1.Object, params crds.Params) string {
-	task, secrets := child.GetLabels()[runinfo.LabelPipelineTask], secretmarks.Parse(child.GetAnnotations()[crds.AnnotationSecretMarks])
+	task, secrets := child.GetLabels()[crds.LabelPipelineTask], secretmarks.Parse(child.GetAnnotations()[crds.AnnotationSecretMarks])
 	spec := cmp.Or(parent.Status.PipelineSpec, &crds.PipelineSpec{})
 	tasks := slices.Concat(spec.Tasks, spec.Finally)
 	i := slices.IndexFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == task && t.Matrix != nil })

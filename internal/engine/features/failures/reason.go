@@ -10,12 +10,14 @@ import (
 
 // TaskRuns applies crds.AnnotationStepFailureReason.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{Plan: plan.Feature{Revise: func(pl *plan.Planner, p plan.Plan) plan.Plan { return clearInTaskRun(pl, useGenericReason(pl, p)) }}}
+	return taskrun.Feature{Plan: planner.Feature{Revise: func(pl *planner.Planner, p planner.Plan) planner.Plan {
+		return clearInTaskRun(pl, useGenericReason(pl, p))
+	}}}
 }
 
 // useGenericReason changes only the run's last status, so retry policies still see StepFailed. It keeps StepOOM: for the reason Failed,
 // Pipelines-as-Code quotes the log instead of the message, and a log does not show an OOM kill.
-func useGenericReason(pl *plan.Planner, p plan.Plan) plan.Plan {
+func useGenericReason(pl *planner.Planner, p planner.Plan) planner.Plan {
 	if pl.Run.Annotations[crds.AnnotationStepFailureReason] != string(crds.TaskRunReasonFailed) {
 		return p
 	}
@@ -23,7 +25,7 @@ func useGenericReason(pl *plan.Planner, p plan.Plan) plan.Plan {
 	if condition, _ := final.Conditions.Get(crds.ConditionSucceeded); i >= 0 && condition.Reason == string(crds.TaskRunReasonStepFailed) {
 		condition.Reason = string(crds.TaskRunReasonFailed)
 		p.Actions = slices.Clone(p.Actions)
-		p.Actions[i] = plan.PatchStatus{Status: pl.WithCondition(final, condition)}
+		p.Actions[i] = planner.PatchStatus{Status: pl.WithCondition(final, condition)}
 	}
 	return p
 }

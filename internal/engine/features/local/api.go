@@ -26,7 +26,7 @@ func observePipelineRun(_ context.Context, p *pipelinerun.Pass) (held bool, _ er
 // checkUpload keeps a copy of an old run from testing the wrong files. If "millrace run" has reused one of the run's PVCs for a later
 // upload, checkUpload notes that PVC and asks for a new plan. It sends requests only for a run with uploaded files.
 func checkUpload(ctx context.Context, p *taskrun.Pass, _ *corev1.Pod) (replan bool, err error) {
-	if p.API.Core == nil || p.Run.Labels[crds.LabelUpload] == "" {
+	if p.Run.Labels[crds.LabelUpload] == "" {
 		return false, nil
 	}
 	for _, b := range p.Run.Spec.Workspaces {
@@ -34,7 +34,7 @@ func checkUpload(ctx context.Context, p *taskrun.Pass, _ *corev1.Pod) (replan bo
 			continue
 		}
 		claim, name := &corev1.PersistentVolumeClaim{}, b.PersistentVolumeClaim.ClaimName
-		switch err := p.API.Core.Get().MaxRetries(0).Namespace(p.Run.Namespace).Resource("persistentvolumeclaims").Name(name).Do(ctx).Into(claim); {
+		switch err := p.API.Core().Get().MaxRetries(0).Namespace(p.Run.Namespace).Resource("persistentvolumeclaims").Name(name).Do(ctx).Into(claim); {
 		case apierrors.IsNotFound(err): // the pod waits for it, as for any PVC that a run names
 		case err != nil:
 			return false, fmt.Errorf("get PersistentVolumeClaim: %w", err)

@@ -18,14 +18,15 @@ import (
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun"
 	taskfailure "millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/engine/timing"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
-		Plan: plan.Feature{Hold: holdTaskRun, Start: failReplacedUpload}, Pod: pod.Feature{Add: addToPod},
+		Plan: taskplanner.Feature{Hold: holdTaskRun, Start: failReplacedUpload}, Pod: pod.Feature{Add: addToPod},
 		Observe: observeTaskRun, BeforePodStarts: checkUpload,
 	}
 }
@@ -38,17 +39,17 @@ func PipelineRuns() pipelinerun.Feature {
 // withRepository tells the command where to upload: it adds the OCI repository that the run will inherit to the status annotations.
 func withRepository(annotations map[string]string, definition, run metav1.Object) map[string]string {
 	_, inherited := resolution.Inherited(definition, run)
-	return pure.Merged(annotations, map[string]string{crds.StatusDefinitionRepository: inherited[crds.AnnotationWorkspaceRepository]})
+	return collect.Merged(annotations, map[string]string{crds.StatusDefinitionRepository: inherited[crds.AnnotationWorkspaceRepository]})
 }
 
 // holdTaskRun keeps a run pending during the upload. It fails the run if the upload can no longer complete.
-func holdTaskRun(pl *plan.Planner) (plan.Plan, bool) {
+func holdTaskRun(pl *taskplanner.Planner) (taskplanner.Plan, bool) {
 	if pl.Run.Labels[crds.LabelUploading] == "" || pl.Run.HasStarted() {
-		return plan.Plan{}, false
+		return taskplanner.Plan{}, false
 	}
-	left, runStatus := pure.UploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.Clock.Now), pl.Run.Status
+	left, runStatus := uploadTimeLeft(pl.Run.CreationTimestamp.Time, pl.Clock.Now), pl.Run.Status
 	if left <= 0 || !pl.Run.IsPending() {
-		return pl.FailWithoutRetry(taskfailure.Newf(crds.TaskRunReasonFailed, pure.UploadUnfinished)), true
+		return pl.FailWithoutRetry(taskfailure.Newf(crds.TaskRunReasonFailed, uploadUnfinished)), true
 	}
 	if crds.AwaitsRepository(pl.Run, runStatus.Annotations) {
 		if pl.TaskLookup.Pending {
@@ -72,10 +73,10 @@ func holdPipelineRun(p *planner.Planner) (planner.Plan, bool) {
 	if p.Run.Spec.Status == "" && externalqueue.Controller(p.Run) != "" {
 		p = p.Assuming(crds.PipelineRunSpecStatusPending)
 	}
-	left := pure.UploadTimeLeft(p.Run.CreationTimestamp.Time, p.Now)
+	left := uploadTimeLeft(p.Run.CreationTimestamp.Time, p.Now)
 	switch {
 	case left <= 0 || !p.Run.IsPending():
-		return p.FailEarly(failure.New(crds.PipelineRunReasonFailed, pure.UploadUnfinished)), true
+		return p.FailEarly(failure.New(crds.PipelineRunReasonFailed, uploadUnfinished)), true
 	case crds.AwaitsRepository(p.Run, p.Run.Status.Annotations):
 		return reportRepository(p, left), true
 	default:
@@ -95,7 +96,7 @@ func reportRepository(p *planner.Planner, left time.Duration) planner.Plan {
 	}
 	pending := p.PendingStatus()
 	pending.Annotations = withRepository(pending.Annotations, cmp.Or(p.Pipeline, &crds.Pipeline{}), p.Run)
-	next := p.WithMetadataPatch(p.WriteStatus("millrace run waits for the Pipeline's repository", pending))
+	next := p.WithMetadataPatch(p.PatchStatus("millrace run waits for the Pipeline's repository", pending))
 	next.Requeue = left
 	return next
 }
@@ -103,12 +104,20 @@ func reportRepository(p *planner.Planner, left time.Duration) planner.Plan {
 // A replacedUpload names a PVC of the run that holds a later upload.
 type replacedUpload string
 
-func failReplacedUpload(pl *plan.Planner, _ *crds.TaskRunStatus) (plan.Plan, bool) {
+func failReplacedUpload(pl *taskplanner.Planner, _ *crds.TaskRunStatus) (taskplanner.Plan, bool) {
 	claim := notes.Get[replacedUpload](pl.Notes)
 	if claim == "" {
-		return plan.Plan{}, false
+		return taskplanner.Plan{}, false
 	}
 	return pl.FailWithoutRetry(taskfailure.Newf(crds.TaskRunReasonClaimLost,
 		"the PersistentVolumeClaim %q no longer holds this run's uploaded files, because a later run has reused it; "+
 			"upload them again with millrace run", claim)), true
+}
+
+// uploadUnfinished is the message of a run that fails because its files never arrived.
+const uploadUnfinished = "the upload of this run's files did not complete; use millrace run to upload them again"
+
+// uploadTimeLeft returns how much longer a run waits for its files to be uploaded. It allows five extra minutes for the transfer to start.
+func uploadTimeLeft(created, now time.Time) time.Duration {
+	return created.Add(timing.TransferTimeout + 5*time.Minute).Sub(now)
 }

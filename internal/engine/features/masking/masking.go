@@ -19,7 +19,11 @@ import (
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{Pod: pod.Feature{Resize: makeRoom, Add: addToPod}, Plan: plan.Feature{Message: hideInMessage, End: recordMarks}, Rejected: dropRoom}
+	return taskrun.Feature{
+		Pod:      pod.Feature{Resize: makeRoom, Add: addToPod},
+		Plan:     planner.Feature{Message: hideInMessage, End: recordMarks},
+		Rejected: dropRoom,
+	}
 }
 
 const (

@@ -54,7 +54,7 @@ func dropRoom(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
 		limit := c.Resources.Limits.Memory().Value()
 		return slices.Contains(c.Args, "-mask") && limit > filterBytes && limit <= smallLimitBytes+filterBytes
 	}
-	if bool(notes.Get[roomRejected](p.Notes)) || !plan.IsQuotaExceeded(err) && !plan.MayRejectImageVolume(err) ||
+	if bool(notes.Get[roomRejected](p.Notes)) || !planner.IsQuotaExceeded(err) && !planner.MayRejectImageVolume(err) ||
 		!slices.ContainsFunc(slices.Concat(rejected.Spec.InitContainers, rejected.Spec.Containers), mayBeRaised) {
 		return false
 	}

@@ -29,12 +29,12 @@ func PipelineRuns() pipelinerun.Feature {
 	return pipelinerun.Feature{Results: addMarksResult, Children: children.Feature{Finish: markChild}, Report: markAndHide}
 }
 
-func hideInMessage(pl *plan.Planner, message string) string {
+func hideInMessage(pl *planner.Planner, message string) string {
 	return secretmarks.Parse(pl.Run.Annotations[crds.AnnotationSecretMarks]).Hide(message)
 }
 
 // recordMarks stores the marks of the secrets in the results of a TaskRun's attempts.
-func recordMarks(pl *plan.Planner, out *plan.Outcome) {
+func recordMarks(pl *planner.Planner, out *planner.Outcome) {
 	all := []string{pl.Run.Annotations[crds.AnnotationSecretMarks], out.Status.Annotations[crds.AnnotationSecretMarks]}
 	if pl.OwnsPod() {
 		for _, report := range status.SecretReports(pl.Pod) {
@@ -46,7 +46,7 @@ func recordMarks(pl *plan.Planner, out *plan.Outcome) {
 	}
 	marks := secretmarks.Parse(all...).In([]any{out.Status.Results, out.Status.Steps, out.Status.Artifacts})
 	if len(marks) > 0 {
-		out.Status.Annotations = pure.Merged(out.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})
+		out.Status.Annotations = collect.Merged(out.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})
 	}
 }
 
@@ -54,7 +54,7 @@ func recordMarks(pl *plan.Planner, out *plan.Outcome) {
 // A step reports no texts if the results sidecar does that.
 func possibleSecrets(reported []string, ofTask []crds.TaskRunResult) (texts []string) {
 	if len(reported) == 0 {
-		reported = secretmarks.Strings(pure.Map(ofTask, func(r crds.TaskRunResult) crds.ParamValue { return r.Value }))
+		reported = secretmarks.Strings(collect.Map(ofTask, func(r crds.TaskRunResult) crds.ParamValue { return r.Value }))
 	}
 	for _, text := range reported {
 		texts = slices.Concat(texts, []string{text}, secretmarks.Strings(json.RawMessage(text)))
@@ -101,6 +101,6 @@ func markAndHide(b *runstatus.Builder, r *runstatus.Report) {
 	known := knownMarks(b.Run, read)
 	r.Condition.Message = known.Hide(r.Condition.Message)
 	if marks := known.In(r.Status); len(marks) > 0 {
-		r.Status.Annotations = pure.Merged(r.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})
+		r.Status.Annotations = collect.Merged(r.Status.Annotations, map[string]string{crds.AnnotationSecretMarks: marks.String()})
 	}
 }

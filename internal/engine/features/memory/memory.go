@@ -18,11 +18,11 @@ import (
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{Plan: plan.Feature{Start: raise, Progress: withPodMemory, Report: reportKills}, Pod: pod.Feature{Resize: resize}}
+	return taskrun.Feature{Plan: planner.Feature{Start: raise, Progress: withPodMemory, Report: reportKills}, Pod: pod.Feature{Resize: resize}}
 }
 
 // withPodMemory records the memory of the pod's steps, if the run has or had crds.AnnotationRetryMemory.
-func withPodMemory(pl *plan.Planner, runStatus crds.TaskRunStatus) crds.TaskRunStatus {
+func withPodMemory(pl *planner.Planner, runStatus crds.TaskRunStatus) crds.TaskRunStatus {
 	steps := retrymemory.Of(runStatus)
 	if _, ok := pl.Run.Annotations[crds.AnnotationRetryMemory]; !ok && steps == nil {
 		return runStatus
@@ -31,7 +31,7 @@ func withPodMemory(pl *plan.Planner, runStatus crds.TaskRunStatus) crds.TaskRunS
 }
 
 // reportKills marks the steps of a completed pod that need more memory, and adds their limits to the attempt's message.
-func reportKills(pl *plan.Planner, out *plan.Outcome) {
+func reportKills(pl *planner.Planner, out *planner.Outcome) {
 	value, ok := pl.Run.Annotations[crds.AnnotationRetryMemory]
 	if !ok || out.Condition.Status != corev1.ConditionFalse {
 		return
@@ -53,15 +53,15 @@ func reportKills(pl *plan.Planner, out *plan.Outcome) {
 
 // raise raises the memory of the steps that were killed in the previous attempt. If the namespace can never admit
 // the raised memory, it lowers it again. Any other rejection gets a note about the raise.
-func raise(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
+func raise(pl *planner.Planner, next *crds.TaskRunStatus) (planner.Plan, bool) {
 	if retrymemory.Of(*next) == nil {
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	}
 	policy, _ := retrymemory.Parse(pl.Run.Annotations[crds.AnnotationRetryMemory]) // reportKills has reported an invalid value
 	*next = retrymemory.Of(*next).Raised(policy, pl.LimitRanges).StoredIn(*next)
 	steps, attempt := retrymemory.Of(*next), len(next.RetriesStatus)
 	if pl.CreateErr == nil || steps == nil || attempt == 0 {
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	}
 	fitted, ok := steps.Fitted(retrymemory.Of(next.RetriesStatus[attempt-1]), pl.CreateErr.Error(), func(memory retrymemory.Steps) []corev1.Container {
 		built, _ := pod.Build(pl.PodInput(memory.StoredIn(*next))) // cannot fail: this reconcile has built the rejected pod
@@ -72,7 +72,7 @@ func raise(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
 	})
 	if !ok {
 		pl.CreateErr = fmt.Errorf("%w%s", pl.CreateErr, steps.ExplainRaises())
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	}
 	p := pl.PatchStatus("the namespace does not admit the raised memory", fitted.StoredIn(*next))
 	p.Requeue = time.Millisecond

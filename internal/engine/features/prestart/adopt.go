@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"errors"
@@ -26,10 +26,10 @@ type (
 )
 
 // revise makes a plan build, adopt or discard a waiting pod in place of the ordinary pod that it would create.
-func revise(pl *plan.Planner, p plan.Plan) plan.Plan {
+func revise(pl *planner.Planner, p planner.Plan) planner.Plan {
 	predicted := notes.Get[*prediction](pl.Notes)
 	if pl.Retried && pl.Waiting != nil && !pl.PodIsLeaving() {
-		p.Actions = slices.Insert(p.Actions, 0, plan.Action(discard(pl.Waiting, "only the first attempt can adopt it")))
+		p.Actions = slices.Insert(p.Actions, 0, planner.Action(discard(pl.Waiting, "only the first attempt can adopt it")))
 	}
 	if pl.Built == nil || predicted == nil && pl.Waiting == nil {
 		return p
@@ -38,14 +38,14 @@ func revise(pl *plan.Planner, p plan.Plan) plan.Plan {
 	creates := len(p.Actions) - len(built.Claims) - 1 // the PVCs and the pod end the plan
 	if predicted != nil {
 		p.Actions = nil
-		if waiting := waitingPod(built, predicted.mayShareFiles); waiting != nil {
-			p.Actions = []plan.Action{plan.CreatePod{Pod: waiting}}
+		if waiting := asWaitingPod(built, predicted.mayShareFiles); waiting != nil {
+			p.Actions = []planner.Action{planner.CreatePod{Pod: waiting}}
 		}
 		return p
 	}
 	adopt, err := planAdoption(pl, built)
 	if err != nil {
-		p.Actions = slices.Insert(p.Actions, creates, plan.Action(discard(pl.Waiting, err.Error())))
+		p.Actions = slices.Insert(p.Actions, creates, planner.Action(discard(pl.Waiting, err.Error())))
 	} else {
 		p.Actions = append(p.Actions[:creates], adopt)
 	}
@@ -84,7 +84,7 @@ func discard(waiting *corev1.Pod, because string) discardPod {
 }
 
 // planAdoption returns the action that adopts the waiting pod, or the reason to replace that pod.
-func planAdoption(pl *plan.Planner, built pod.Output) (adoptPod, error) {
+func planAdoption(pl *planner.Planner, built pod.Output) (adoptPod, error) {
 	waiting := pl.Waiting
 	owner, parent := metav1.GetControllerOf(waiting), metav1.GetControllerOf(pl.Run)
 	switch {
@@ -111,7 +111,7 @@ func planAdoption(pl *plan.Planner, built pod.Output) (adoptPod, error) {
 		return adoptPod{}, err
 	}
 	if status.NeedsReadyAnnotation(waiting) {
-		changes.Annotations[layout.AnnotationReady] = new(layout.ReadyValue)
+		changes.Annotations[crds.AnnotationReady] = new(crds.ReadyValue)
 	}
 	changes.Annotations[crds.AnnotationReleasedAt] = new(pl.Clock.Now.UTC().Format(time.RFC3339Nano))
 	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
@@ -123,7 +123,7 @@ func planAdoption(pl *plan.Planner, built pod.Output) (adoptPod, error) {
 
 // serverTime estimates the API server's clock. The run's creation time is a lower bound, in case the
 // local clock is behind.
-func serverTime(pl *plan.Planner) time.Time {
+func serverTime(pl *planner.Planner) time.Time {
 	if created := pl.Run.CreationTimestamp.Time; created.After(pl.Clock.Now) {
 		return created
 	}
@@ -132,7 +132,7 @@ func serverTime(pl *plan.Planner) time.Time {
 
 // adoptedDeadline extends the ordinary activeDeadlineSeconds by the time that the pod has waited,
 // because the kubelet counts from the pod's start.
-func adoptedDeadline(waiting *corev1.Pod, pl *plan.Planner) int64 {
+func adoptedDeadline(waiting *corev1.Pod, pl *planner.Planner) int64 {
 	waited := serverTime(pl).Sub(waiting.CreationTimestamp.Time)
 	return min(layout.ActiveDeadline(pl.Clock.Timeout)+int64(waited/time.Second)+1, math.MaxInt32)
 }
@@ -143,7 +143,7 @@ func podProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 	exited := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return s.State.Terminated != nil && (layout.IsStep(s.Name) || s.Name == layout.ResultsSidecarName)
 	})
-	initFailed := slices.ContainsFunc(status.InitContainerStatuses(pod), func(s corev1.ContainerStatus) bool { return status.StepFailed(s.State.Terminated) })
+	initFailed := slices.ContainsFunc(status.InitContainerStatuses(pod), func(s corev1.ContainerStatus) bool { return crds.StepFailed(s.State.Terminated) })
 	switch stuck := status.StuckReason(pod); {
 	case pod.DeletionTimestamp != nil || status.DisruptionTarget(pod) != "":
 		return "it is being deleted"

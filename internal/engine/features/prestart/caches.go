@@ -10,15 +10,8 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/childname"
 	"millrace/wire"
-)
-
-const (
-	labelTaskRun        = "tekton.dev/taskRun"
-	labelTaskRunUID     = "tekton.dev/taskRunUID"
-	labelPipelineRun    = "tekton.dev/pipelineRun"
-	labelPipelineRunUID = "tekton.dev/pipelineRunUID"
 )
 
 // facets are the fields that the handlers and indexes read without decoding.
@@ -62,8 +55,8 @@ func IsWaiting(pod *wire.Object) bool {
 	if value, _ := pod.Label(crds.LabelWaiting); value != "true" {
 		return false
 	}
-	_, hasTaskRun := pod.Label(labelTaskRunUID)
-	_, hasPipelineRun := pod.Label(labelPipelineRunUID)
+	_, hasTaskRun := pod.Label(crds.LabelTaskRunUID)
+	_, hasPipelineRun := pod.Label(crds.LabelPipelineRunUID)
 	return hasPipelineRun && !hasTaskRun
 }
 
@@ -112,7 +105,7 @@ func newCaches(pods, taskRuns, pipelineRuns *indexer.Indexer) caches {
 		facets: f, pods: pods, taskRuns: taskRuns, pipelineRuns: pipelineRuns,
 		podsByRun: indexer.AddIndex(pods, "waiting by run", func(o *wire.Object, add func(types.NamespacedName)) {
 			if IsWaiting(o) {
-				add(cloneKey(runNamedBy(o, labelPipelineRun)))
+				add(cloneKey(runNamedBy(o, crds.LabelPipelineRun)))
 			}
 		}),
 		podsByRunUID: indexer.AddIndex(pods, "waiting by owner", func(o *wire.Object, add func(types.UID)) {
@@ -121,7 +114,7 @@ func newCaches(pods, taskRuns, pipelineRuns *indexer.Indexer) caches {
 			}
 		}),
 		waiting: newSummaries(pods, "waiting", IsWaiting, func(pod *corev1.Pod) runFootprint {
-			return runFootprint{footprintOf(pod), types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[labelPipelineRun]}}
+			return runFootprint{footprintOf(pod), types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[crds.LabelPipelineRun]}}
 		}),
 		blockedPods: newSummaries(pods, "blocked", f.isBlockedPod, podShortage),
 		overQuota:   newSummaries(taskRuns, "over quota", f.isOverQuota, quotaShortage),
@@ -157,8 +150,8 @@ func (c *caches) isAdoptable(run *crds.PipelineRun, name string) bool {
 }
 
 // placementOfTaskRun returns the placement of a TaskRun's current pod.
-func (c *caches) placementOfTaskRun(run *crds.PipelineRun, name string) placement {
-	pod, ok := c.pods.Object(types.NamespacedName{Namespace: run.Namespace, Name: pure.ChildName(name, "-pod")})
+func (c *caches) placementOfTaskRun(run *crds.PipelineRun, name string) podPlacement {
+	pod, ok := c.pods.Object(types.NamespacedName{Namespace: run.Namespace, Name: childname.Of(name, "-pod")})
 	if !ok || facet(pod, c.podPhase) == string(corev1.PodFailed) { // the TaskRun may be on a retry
 		child, _, _ := indexer.Read[struct {
 			Status struct {
@@ -170,11 +163,11 @@ func (c *caches) placementOfTaskRun(run *crds.PipelineRun, name string) placemen
 		}
 	}
 	if !ok || IsWaiting(pod) {
-		return placement{}
+		return podPlacement{}
 	}
 	decoded, err := wire.Decode[corev1.Pod](pod)
-	if err != nil || decoded.Labels[labelPipelineRunUID] != string(run.UID) {
-		return placement{}
+	if err != nil || decoded.Labels[crds.LabelPipelineRunUID] != string(run.UID) {
+		return podPlacement{}
 	}
 	return placementOf(&decoded)
 }

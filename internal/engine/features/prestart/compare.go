@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"errors"
@@ -9,7 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 )
 
@@ -57,10 +56,10 @@ func compare(waiting *corev1.Pod, built pod.Output) (adoption, error) {
 		return adoption{}, errors.New("a webhook has copied a placeholder to a field that cannot be set later")
 	}
 	a := adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels()), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations())}
-	if ordinary.Annotations[layout.AnnotationReady] == "" {
-		delete(a.Annotations, layout.AnnotationReady) // keep a value that admission has set
+	if ordinary.Annotations[crds.AnnotationReady] == "" {
+		delete(a.Annotations, crds.AnnotationReady) // keep a value that admission has set
 	}
-	a.Labels[layout.LabelTaskRun] = new(ordinary.Labels[layout.LabelTaskRun]) // a pod that lost this label is not cached
+	a.Labels[crds.LabelTaskRun] = new(ordinary.Labels[crds.LabelTaskRun]) // a pod that lost this label is not cached
 	a.Annotations[crds.AnnotationLateValues] = new(string(pod.EncodeJSON(late)))
 	if annotationBytes(waiting.Annotations, a.Annotations) > maxAnnotationBytes {
 		return adoption{}, errors.New("the args and env values to pass to the waiting pod are too large for an annotation")
@@ -103,7 +102,7 @@ func annotationBytes(current map[string]string, changes map[string]*string) int 
 			all[key] = *value
 		}
 	}
-	size := len(layout.AnnotationReady) + len(layout.ReadyValue) // may be added later
+	size := len(crds.AnnotationReady) + len(crds.ReadyValue) // may be added later
 	for key, value := range all {
 		size += len(key) + len(value)
 	}

@@ -12,7 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/timing"
+	"millrace/internal/engine/waitingpod"
 )
 
 // maxDeleteRetry is short, because a real pod may need the waiting pod's room.
@@ -38,20 +39,20 @@ func (m *Manager) undeletedPods(run types.NamespacedName) []*corev1.Pod {
 func (m *Manager) deletePods(ctx context.Context, deletions []deletion, state *runState) (requeue time.Duration, errs error) {
 	for _, d := range deletions {
 		if wait := m.beginDeletion(d); wait > 0 {
-			requeue = pure.Soonest(requeue, wait)
+			requeue = timing.Soonest(requeue, wait)
 			continue
 		}
 		err := m.parts.Client.DeletePod(ctx, d.pod)
 		switch {
 		case err == nil:
 			klog.FromContext(ctx).V(2).Info("Deleted a waiting pod", "pod", d.pod.Name, "because", d.why)
-			if name := taskRunOf(d.pod); state != nil && d.why == GaveWay {
+			if name := taskRunOf(d.pod); state != nil && d.why == waitingpod.GaveWay {
 				state.attempts[name] = attempt{tries: state.attempts[name].tries, notBefore: time.Now().Add(giveWayPause)}
 			}
 		case apierrors.IsNotFound(err), apierrors.IsConflict(err):
-			requeue = pure.Soonest(requeue, m.failDeletion(d.pod, conflictRetry))
+			requeue = timing.Soonest(requeue, m.failDeletion(d.pod, conflictRetry))
 		default:
-			requeue = pure.Soonest(requeue, m.failDeletion(d.pod, errorRetry))
+			requeue = timing.Soonest(requeue, m.failDeletion(d.pod, errorRetry))
 			errs = errors.Join(errs, fmt.Errorf("delete waiting pod %s: %w", d.pod.Name, err))
 		}
 	}
@@ -97,7 +98,7 @@ func (m *Manager) endBackoff(pod types.UID) bool {
 }
 
 // takeDeletion returns and forgets why this process deleted a pod. It returns "" if it did not.
-func (m *Manager) takeDeletion(pod types.UID) Outcome {
+func (m *Manager) takeDeletion(pod types.UID) waitingpod.Outcome {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	why := m.deleting[pod]

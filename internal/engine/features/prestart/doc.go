@@ -1,11 +1,12 @@
 // Package prestart creates the pod of an upcoming TaskRun while its predecessors run.
 //
 // Such a waiting pod has the label crds.LabelWaiting and belongs to the PipelineRun until its
-// TaskRun adopts it. Every other TaskRun pod is a real pod. The PipelineRun reconciler predicts
-// the TaskRuns, the TaskRun reconciler builds and adopts the pods, and this package decides which
-// waiting pods exist. The decisions are pure functions in plan.go, placement.go and shortage.go.
+// TaskRun adopts it. Every other TaskRun pod is a real pod.
 //
-// Package internal/engine/features/prestart holds the reconcilers' part.
+//  1. A PipelineRun predicts its next TaskRuns (upcoming.go).
+//  2. The [Manager] decides which of them get a waiting pod (plan.go, placement.go and shortage.go), and [Pod] builds it (pod.go).
+//  3. The real TaskRun adopts that pod, or replaces it (adopt.go). Until then, entrypoint/await.go holds back the steps.
+//     The TaskRun replaces the pod if an object or an image tag that the pod has read may have changed (inputs_api.go).
 //
 // # Guarantees
 //

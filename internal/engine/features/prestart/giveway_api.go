@@ -12,7 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/timing"
+	"millrace/internal/engine/waitingpod"
 	"millrace/reconcile"
 )
 
@@ -29,7 +30,7 @@ func (m *Manager) Wrap(next reconcile.Func) reconcile.Func {
 		requeue := m.giveWay(ctx, key)
 		result, err := next(ctx, key)
 		if !result.Requeue && result.RequeueAfter >= 0 {
-			result.RequeueAfter = pure.Soonest(result.RequeueAfter, requeue)
+			result.RequeueAfter = timing.Soonest(result.RequeueAfter, requeue)
 		}
 		return result, err
 	}
@@ -44,11 +45,11 @@ func (m *Manager) giveWay(ctx context.Context, key types.NamespacedName) (requeu
 	for _, pod := range m.undeletedPods(key) {
 		switch must, recheck := mustGiveWay(footprintOf(pod), shortages, time.Now()); {
 		case metav1.GetControllerOf(pod) == nil: // the run was deleted with --cascade=orphan
-			deletions = append(deletions, deletion{pod, Unneeded})
+			deletions = append(deletions, deletion{pod, waitingpod.Unneeded})
 		case must:
-			deletions = append(deletions, deletion{pod, GaveWay})
+			deletions = append(deletions, deletion{pod, waitingpod.GaveWay})
 		default:
-			requeue = pure.Soonest(requeue, recheck)
+			requeue = timing.Soonest(requeue, recheck)
 		}
 	}
 	if len(deletions) == 0 || m.hasOtherManager(key) {
@@ -60,7 +61,7 @@ func (m *Manager) giveWay(ctx context.Context, key types.NamespacedName) (requeu
 	if err != nil {
 		klog.FromContext(ctx).V(2).Info("Cannot delete the run's waiting pods; retrying", "err", err)
 	}
-	return pure.Soonest(requeue, retry)
+	return timing.Soonest(requeue, retry)
 }
 
 func (m *Manager) hasOtherManager(key types.NamespacedName) bool {

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/engine/waitingpod"
 	"millrace/wire"
 	"millrace/workqueue"
 )
@@ -18,9 +19,9 @@ func (m *Manager) HandlePod(c indexer.Change) {
 	wasWaiting, isWaiting := IsWaiting(c.Old), IsWaiting(c.New)
 	switch {
 	case wasWaiting && c.New == nil:
-		m.parts.Count(cmp.Or(m.takeDeletion(c.Old.UID()), Discarded))
+		m.parts.Count(cmp.Or(m.takeDeletion(c.Old.UID()), waitingpod.Discarded))
 	case wasWaiting && !isWaiting:
-		m.parts.Count(Adopted)
+		m.parts.Count(waitingpod.Adopted)
 	}
 	switch {
 	case wasWaiting || isWaiting:
@@ -75,15 +76,15 @@ func (f *facets) progressOf(pod *wire.Object) progress {
 // enqueueRunsOfWaitingPod enqueues the pod's PipelineRun, even if that run is gone. It also enqueues
 // the pod's TaskRun if there is one, which may be waiting for the pod's name.
 func (m *Manager) enqueueRunsOfWaitingPod(c indexer.Change) {
-	m.parts.PipelineRunQueue.Add(cloneKey(runNamedBy(c.Object(), labelPipelineRun)), causeOf("pods", c))
-	taskRun := runNamedBy(c.Object(), labelTaskRun)
+	m.parts.PipelineRunQueue.Add(cloneKey(runNamedBy(c.Object(), crds.LabelPipelineRun)), causeOf("pods", c))
+	taskRun := runNamedBy(c.Object(), crds.LabelTaskRun)
 	if _, _, cached := m.caches.taskRuns.Known(taskRun); cached {
 		m.parts.TaskRunQueue.Add(cloneKey(taskRun), causeOf("pods", c))
 	}
 }
 
 func (m *Manager) enqueueIfOptedIn(source string, c indexer.Change) {
-	if run := runNamedBy(c.New, labelPipelineRun); m.stateOf(run) != nil {
+	if run := runNamedBy(c.New, crds.LabelPipelineRun); m.stateOf(run) != nil {
 		m.parts.PipelineRunQueue.Add(cloneKey(run), causeOf(source, c))
 	}
 }

@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"context"
@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"millrace/internal/engine/features/prestart"
 	"millrace/internal/engine/taskrun"
 )
 
@@ -59,13 +58,13 @@ func resolveTags(ctx context.Context, p *taskrun.Pass, built *corev1.Pod) (map[s
 	tags := map[string]bool{}
 	for _, u := range uses {
 		if u.pullPolicy == corev1.PullNever {
-			return nil, fmt.Errorf("%w: only the node knows the image %q", prestart.ErrUnverifiable, *u.image)
+			return nil, fmt.Errorf("%w: only the node knows the image %q", ErrUnverifiable, *u.image)
 		}
 		tags[*u.image] = true
 	}
 	digests, err := p.ResolveImages(ctx, slices.Sorted(maps.Keys(tags)), registryWait)
 	if errors.Is(err, taskrun.ErrUnresolvedImage) && ctx.Err() == nil {
-		return nil, fmt.Errorf("%w: %v", prestart.ErrUnverifiable, err) //nolint:errorlint // a registry's error must not pass for the API server's
+		return nil, fmt.Errorf("%w: %v", ErrUnverifiable, err) //nolint:errorlint // a registry's error must not pass for the API server's
 	}
 	byUse := map[string]string{}
 	for _, u := range uses {
@@ -93,17 +92,17 @@ func pinImages(ctx context.Context, p *taskrun.Pass, waiting *corev1.Pod) error 
 // the run have completed, so the API server and the registries show all of their changes.
 func changedInput(ctx context.Context, p *taskrun.Pass, ordinary *corev1.Pod) (because string, err error) {
 	because, err = compareInputs(ctx, p, ordinary)
-	if errors.Is(err, prestart.ErrUnverifiable) || apierrors.IsForbidden(err) {
+	if errors.Is(err, ErrUnverifiable) || apierrors.IsForbidden(err) {
 		return err.Error(), nil
 	}
 	return because, err
 }
 
 func compareInputs(ctx context.Context, p *taskrun.Pass, ordinary *corev1.Pod) (because string, _ error) {
-	if err := prestart.CheckContainers(ordinary, p.Waiting); err != nil {
+	if err := CheckContainers(ordinary, p.Waiting); err != nil {
 		return "", err
 	}
-	inputs, err := prestart.ReadInputs(ctx, p.API.Core, p.Waiting)
+	inputs, err := ReadInputs(ctx, p.API.Core(), p.Waiting)
 	if err != nil {
 		return "", err
 	}
@@ -130,7 +129,7 @@ func otherImageOnNode(ctx context.Context, p *taskrun.Pass, ordinary *corev1.Pod
 		return "", nil
 	}
 	var node corev1.Node
-	err := p.API.Core.Get().MaxRetries(0).Resource("nodes").Name(p.Waiting.Spec.NodeName).Do(ctx).Into(&node)
+	err := p.API.Core().Get().MaxRetries(0).Resource("nodes").Name(p.Waiting.Spec.NodeName).Do(ctx).Into(&node)
 	if err != nil && !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) {
 		return "", fmt.Errorf("get Node: %w", err)
 	}

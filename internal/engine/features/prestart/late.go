@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"bytes"

@@ -19,8 +19,9 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/base/collect"
 	"millrace/internal/base/secretmarks"
+	"millrace/internal/engine/timing"
+	"millrace/internal/engine/waitingpod"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -49,7 +50,7 @@ type Parts struct {
 	// Build returns the waiting pod of a TaskRun, or nil or ErrUnverifiable if the task cannot be prestarted.
 	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
 	// Count is called once for each Outcome of each pod.
-	Count func(Outcome)
+	Count func(waitingpod.Outcome)
 	// Recorder reports on a PipelineRun that a task gets no waiting pod because of ErrUnverifiable.
 	Recorder call.Recorder
 	// PriorityClasses lists the cluster's PriorityClasses. If it is nil, all pods are assumed to have a priority of at least 0.
@@ -65,7 +66,7 @@ type Manager struct {
 
 	mu       sync.Mutex
 	runs     map[types.NamespacedName]*runState // the unfinished runs that have opted in
-	deleting map[types.UID]Outcome              // the pods that this process deleted, until they leave the cache
+	deleting map[types.UID]waitingpod.Outcome   // the pods that this process deleted, until they leave the cache
 	backoffs map[types.UID]deleteBackoff        // the waiting pods whose last delete failed
 }
 
@@ -80,7 +81,7 @@ type runState struct {
 func New(parts Parts) *Manager {
 	return &Manager{
 		parts: parts, caches: newCaches(parts.Pods, parts.TaskRuns, parts.PipelineRuns),
-		runs: map[types.NamespacedName]*runState{}, deleting: map[types.UID]Outcome{}, backoffs: map[types.UID]deleteBackoff{},
+		runs: map[types.NamespacedName]*runState{}, deleting: map[types.UID]waitingpod.Outcome{}, backoffs: map[types.UID]deleteBackoff{},
 	}
 }
 
@@ -128,7 +129,7 @@ func (m *Manager) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Up
 		if next.uncached {
 			a.room--
 		} else if !next.closed {
-			requeue = pure.Soonest(requeue, max(conflictRetry, time.Until(next.notBefore)))
+			requeue = timing.Soonest(requeue, max(conflictRetry, time.Until(next.notBefore)))
 		}
 	}
 	return requeue, nil
@@ -158,7 +159,7 @@ func (m *Manager) stateOf(run types.NamespacedName) *runState {
 }
 
 func (m *Manager) observe(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming, state *runState) (observation, error) {
-	o := observation{upcoming: upcoming, adoptable: map[string]bool{}, predecessors: map[string]placement{}, claims: state.claims, attempts: state.attempts}
+	o := observation{upcoming: upcoming, adoptable: map[string]bool{}, predecessors: map[string]podPlacement{}, claims: state.claims, attempts: state.attempts}
 	for _, pod := range m.undeletedPods(types.NamespacedName{Namespace: run.Namespace, Name: run.Name}) {
 		if !metav1.IsControlledBy(pod, run) {
 			continue
@@ -215,7 +216,7 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 	log := klog.FromContext(ctx).V(2).WithValues("taskRun", u.Run.Name)
 	switch {
 	case err == nil:
-		m.parts.Count(Created)
+		m.parts.Count(waitingpod.Created)
 		log.Info("Created a waiting pod")
 		return attempt{tries: tries + 1, uncached: true, closed: true}
 	case errors.Is(err, ErrUnverifiable):
@@ -226,7 +227,7 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 	case apierrors.IsAlreadyExists(err):
 		return attempt{tries: tries + 1, closed: true}
 	case call.IsAnswer(err) && !apierrors.IsConflict(err): // a Conflict means that concurrent creates updated a ResourceQuota
-		m.parts.Count(Rejected)
+		m.parts.Count(waitingpod.Rejected)
 		log.Info("The waiting pod was rejected; the TaskRun will create its own", "err", err)
 		return attempt{closed: true}
 	default:

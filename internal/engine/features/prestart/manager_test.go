@@ -23,7 +23,7 @@ import (
 
 // Guarantee 1: a task's pod is prestarted once the preceding task's pod is bound to a node, and is later adopted by its TaskRun.
 func TestPodIsPrestartedOnceThePrecedingTasksPodIsScheduled(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		b := upcoming("b", "a")
 		r.sync(b)
 		r.apply(fifo.Updated, taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, ""))
@@ -49,7 +49,7 @@ func TestPodIsPrestartedOnceThePrecedingTasksPodIsScheduled(t *testing.T) {
 }
 
 func TestPodIsNotPrestartedUntilTheRetryOfThePreviousTaskIsScheduled(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		a := taskRun("a", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
 		a.Status.PodName = "a-pod-retry1"
 		r.cache(fifo.Updated, a)
@@ -64,7 +64,7 @@ func TestPodIsNotPrestartedUntilTheRetryOfThePreviousTaskIsScheduled(t *testing.
 
 // Guarantee 1: the limit on prestarted pods per run includes pods that are not cached yet.
 func TestNumberOfPrestartedPodsPerRunIsLimited(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		var all []Upcoming
 		for i := range 30 {
@@ -81,7 +81,7 @@ func TestNumberOfPrestartedPodsPerRunIsLimited(t *testing.T) {
 
 // Guarantee 2: after a failover, the new leader deletes the prestarted pods of a completed run.
 func TestNewLeaderDeletesPrestartedPodsOfACompletedRun(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.run.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse}}
 		r.run.Status.ChildReferences = []crds.ChildStatusReference{{Name: "b"}}
 		r.cache(fifo.Updated, taskRun("b", corev1.ConditionFalse, crds.TaskRunReasonCancelled, ""))
@@ -108,7 +108,7 @@ func TestNewLeaderDeletesPrestartedPodsOfACompletedRun(t *testing.T) {
 
 // Guarantee 2: the controller deletes a prestarted pod that has no owner, because the garbage collector will not.
 func TestOrphanedPodIsDeleted(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.sync()
 		r.cache(fifo.Updated, waitingPod("b"))
 		r.cache(fifo.Deleted, r.run)
@@ -129,7 +129,7 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 		apierrors.NewNotFound(corev1.Resource("pods"), "b-pod"):      stale,
 		io.ErrUnexpectedEOF: "[1s 2s 4s 8s 10s 10s 10s 10s]",
 	} {
-		withFixture(t, func(r *fixture) {
+		withFixture(t, func(r *harness) {
 			orphan := waitingPod("b", func(p *corev1.Pod) { p.OwnerReferences = nil })
 			r.cache(fifo.Updated, orphan)
 			r.apiErr = err
@@ -164,7 +164,7 @@ func TestPodCreateRetriesAreBounded(t *testing.T) {
 		"create b-pod":           apierrors.NewAlreadyExists(corev1.Resource("pods"), "b-pod"),
 		strings.Repeat("create b-pod, ", 4) + "create b-pod": io.ErrUnexpectedEOF,
 	} {
-		withFixture(t, func(r *fixture) {
+		withFixture(t, func(r *harness) {
 			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 			r.apiErr = err
 			for range 20 {
@@ -177,7 +177,7 @@ func TestPodCreateRetriesAreBounded(t *testing.T) {
 
 // Guarantee 4: a pod that another client deleted is not replaced.
 func TestExternallyDeletedPrestartedPodIsNotRecreated(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b"))
 		r.sync(upcoming("b", "a"))
@@ -190,7 +190,7 @@ func TestExternallyDeletedPrestartedPodIsNotRecreated(t *testing.T) {
 
 // Guarantee 5: a prestarted pod is deleted when a ResourceQuota blocks another TaskRun, and is recreated later.
 func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		b := upcoming("b", "a")
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b"))
@@ -214,7 +214,7 @@ func TestPrestartedPodIsDeletedToFreeQuota(t *testing.T) {
 // Guarantee 5: a prestarted pod is deleted when a pending pod needs the CPU that it holds. The test caches the pods without calling event handlers.
 func TestPrestartedPodIsDeletedToFreeCPUEvenIfItsRunsReconcileFails(t *testing.T) {
 	for managedBy, want := range map[string]string{"": "delete b-pod", "example.com/other": ""} {
-		withFixture(t, func(r *fixture) {
+		withFixture(t, func(r *harness) {
 			r.run.Spec.ManagedBy = &managedBy
 			r.cache(fifo.Updated, r.run)
 			r.cache(fifo.Updated, realPod("x", ofOtherRun, pending(noCPU)))
@@ -227,7 +227,7 @@ func TestPrestartedPodIsDeletedToFreeCPUEvenIfItsRunsReconcileFails(t *testing.T
 }
 
 func TestRunIsEnqueuedIfItsPrestartedPodHoldsResourcesThatAnotherPodNeeds(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.cache(fifo.Updated, waitingPod("b", usesCPU))
 		r.apply(fifo.Updated, realPod("x", ofOtherRun, pending(noSuchNode)))
 		r.apply(fifo.Updated, realPod("y", ofOtherRun, rejectedBy("n1", "OutOfmemory")))
@@ -256,7 +256,7 @@ func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T
 		"never preempts":          {[]option{priority(5), never}, -1, true},
 		"gated":                   {[]option{gated}, 1000, false},
 	} {
-		withFixture(t, func(r *fixture) {
+		withFixture(t, func(r *harness) {
 			r.admission = tc.admission
 			r.parts.PriorityClasses = func(context.Context) ([]schedulingv1.PriorityClass, error) {
 				return []schedulingv1.PriorityClass{{Value: tc.lowestClass}}, nil
@@ -267,7 +267,7 @@ func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T
 			}
 		})
 	}
-	withFixture(t, func(r *fixture) { // a gated pod left by an earlier release is deleted
+	withFixture(t, func(r *harness) { // a gated pod left by an earlier release is deleted
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		r.cache(fifo.Updated, waitingPod("b", gated))
 		r.sync(upcoming("b", "a"))
@@ -289,7 +289,7 @@ func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 		{func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "agent"}} }, rejected + `a webhook has added the container "agent"`},
 		{func(p *corev1.Pod) { p.Spec.Volumes = []corev1.Volume{csi} }, rejected + `the volume "vault"`},
 	} {
-		withFixture(t, func(r *fixture) {
+		withFixture(t, func(r *harness) {
 			r.shape, r.admission = []option{image("app:dev@sha256:1")}, []option{tc.admission}
 			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 			r.sync(upcoming("b", "a"))
@@ -301,7 +301,7 @@ func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 
 func TestEventHidesASecretFromAResult(t *testing.T) {
 	const token = "7fQx2mVd9kLp4sR"
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.admission = []option{func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "agent-" + token}} }}
 		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 		b := upcoming("b", "a")
@@ -322,7 +322,7 @@ func TestPodWithAReadWriteOncePodPVCIsNotPrestarted(t *testing.T) {
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOnce, "get disk, create b-pod, created"},
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOncePod, "get disk"},
 	} {
-		withFixture(t, func(r *fixture) {
+		withFixture(t, func(r *harness) {
 			r.shape, r.access = tc.shape, tc.access
 			r.cache(fifo.Updated, realPod("a", boundTo("n1"), inGroup, mounts("disk")))
 			r.sync(upcoming("b", "a"))
@@ -334,10 +334,10 @@ func TestPodWithAReadWriteOncePodPVCIsNotPrestarted(t *testing.T) {
 
 // Guarantee 8: watch events are not decoded for runs that do not use prestart. Decoding allocates, so the test requires zero allocations.
 func TestEventsOfUnrelatedRunsCauseNoAllocations(t *testing.T) {
-	withFixture(t, func(r *fixture) {
+	withFixture(t, func(r *harness) {
 		r.sync()
 		started := taskRun("x", corev1.ConditionUnknown, crds.TaskRunReasonStarted, "")
-		started.Labels[labelPipelineRun] = "other"
+		started.Labels[crds.LabelPipelineRun] = "other"
 		start := r.cache(fifo.Updated, started)
 		changes := []indexer.Change{
 			r.cache(fifo.Updated, realPod("x", ofOtherRun)),

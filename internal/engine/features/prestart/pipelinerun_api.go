@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"context"
@@ -8,14 +8,13 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
-	"millrace/internal/engine/features/prestart"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/planner"
 )
 
-// A Manager creates the pods of upcoming TaskRuns; see prestart.Manager.
-type Manager interface {
-	Sync(ctx context.Context, run *crds.PipelineRun, upcoming []prestart.Upcoming) (requeue time.Duration, err error)
+// A Syncer creates the pods of upcoming TaskRuns. It is a [Manager], except in tests of the PipelineRun reconciler.
+type Syncer interface {
+	Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming) (requeue time.Duration, err error)
 	HasPods(run types.UID) bool
 }
 
@@ -23,7 +22,7 @@ type Manager interface {
 // into backoff, and so delay its real tasks.
 const syncRetry = 5 * time.Second
 
-type syncer struct{ manager Manager }
+type syncer struct{ manager Syncer }
 
 // sync passes the run's upcoming TaskRuns to the Manager. A run that has completed or
 // no longer opts in has none, so its waiting pods are deleted.
@@ -32,7 +31,7 @@ func (s syncer) sync(ctx context.Context, p *pipelinerun.Pass) (requeue time.Dur
 	if !optedIn && !s.manager.HasPods(p.Run.UID) {
 		return 0
 	}
-	var upcoming []prestart.Upcoming
+	var upcoming []Upcoming
 	var err error
 	if optedIn {
 		upcoming, err = readAndPredict(ctx, p)
@@ -48,7 +47,7 @@ func (s syncer) sync(ctx context.Context, p *pipelinerun.Pass) (requeue time.Dur
 }
 
 // readAndPredict returns the upcoming TaskRuns. It reads the results of completed tasks that they use.
-func readAndPredict(ctx context.Context, p *pipelinerun.Pass) ([]prestart.Upcoming, error) {
+func readAndPredict(ctx context.Context, p *pipelinerun.Pass) ([]Upcoming, error) {
 	p.UpdateIndex()
 	declared := cachedDeclarations(p)
 	for range pipelinerun.MaxPlansPerReconcile {

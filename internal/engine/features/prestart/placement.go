@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
 )
 
 // A claimUse says how a waiting pod may mount a PVC.
@@ -40,22 +40,22 @@ func claimNames(pod *corev1.Pod) (names []string) {
 	return names
 }
 
-// A placement is what a predecessor's pod holds.
-type placement struct {
+// A podPlacement is what a predecessor's pod holds.
+type podPlacement struct {
 	node             string // empty if the pod is not bound, or not cached
 	group, assistant string
 	claims           []string
 }
 
-func placementOf(pod *corev1.Pod) placement {
-	return placement{pod.Spec.NodeName, pod.Labels[coschedule.LabelGroup], pod.Annotations[coschedule.AnnotationAssistant], claimNames(pod)}
+func placementOf(pod *corev1.Pod) podPlacement {
+	return podPlacement{pod.Spec.NodeName, pod.Labels[placement.LabelGroup], pod.Annotations[placement.AnnotationAssistant], claimNames(pod)}
 }
 
 // followsPredecessors reports whether a waiting pod holds only the coscheduling group and the
 // single-node PVCs that its predecessors hold, on their node.
-func followsPredecessors(pod *corev1.Pod, predecessors []placement, claims map[string]claimUse) bool {
+func followsPredecessors(pod *corev1.Pod, predecessors []podPlacement, claims map[string]claimUse) bool {
 	own := placementOf(pod)
-	var onSameNode []placement
+	var onSameNode []podPlacement
 	for _, p := range predecessors {
 		tied := own.assistant != "" && own.assistant == p.assistant || own.assistant == "" && own.group != "" && own.group == p.group
 		if tied && p.node != "" && (own.node == "" || own.node == p.node) {
@@ -66,7 +66,7 @@ func followsPredecessors(pod *corev1.Pod, predecessors []placement, claims map[s
 		return false
 	}
 	for _, name := range own.claims {
-		held := slices.ContainsFunc(onSameNode, func(p placement) bool { return slices.Contains(p.claims, name) })
+		held := slices.ContainsFunc(onSameNode, func(p podPlacement) bool { return slices.Contains(p.claims, name) })
 		if claims[name] == notAtAll || claims[name] == onItsNode && !held {
 			return false
 		}

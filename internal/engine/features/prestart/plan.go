@@ -6,7 +6,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/base/collect"
+	"millrace/crds"
+	"millrace/internal/engine/timing"
+	"millrace/internal/engine/waitingpod"
 )
 
 const (
@@ -15,26 +17,6 @@ const (
 	// giveWayPause is how long a task gets no waiting pod after it had to give way.
 	giveWayPause = 30 * time.Second
 )
-
-// An Outcome is an event in the life of a waiting pod. The values are metric labels.
-type Outcome string
-
-// A waiting pod is Rejected or Created. Each of the other outcomes ends a created pod's wait.
-const (
-	Rejected      Outcome = "rejected"      // the API server rejected the create
-	Created       Outcome = "created"       // the pod was created
-	Adopted       Outcome = "adopted"       // its TaskRun adopted it
-	Unneeded      Outcome = "unneeded"      // no TaskRun will adopt it
-	GaveWay       Outcome = "gave_way"      // it could have been in a real pod's way
-	Unschedulable Outcome = "unschedulable" // the scheduler found no node for it, or it has a scheduling gate
-	Failed        Outcome = "failed"        // it was evicted, or its containers exited
-	Discarded     Outcome = "discarded"     // another client deleted it, usually a TaskRun that needs a different pod
-)
-
-// Outcomes returns every Outcome.
-func Outcomes() []Outcome {
-	return []Outcome{Rejected, Created, Adopted, Unneeded, GaveWay, Unschedulable, Failed, Discarded}
-}
 
 // An attempt records what this process has done about one upcoming TaskRun's pod.
 type attempt struct {
@@ -49,14 +31,14 @@ type observation struct {
 	upcoming     []Upcoming
 	pods         []*corev1.Pod   // the run's waiting pods that are not being deleted
 	adoptable    map[string]bool // the TaskRun exists and has not completed
-	predecessors map[string]placement
+	predecessors map[string]podPlacement
 	claims       map[string]claimUse
 	attempts     map[string]attempt
 }
 
 type deletion struct {
 	pod *corev1.Pod
-	why Outcome
+	why waitingpod.Outcome
 }
 
 // actions is the result of plan.
@@ -89,7 +71,7 @@ func plan(o observation, now time.Time) actions {
 		case attempt.closed, attempt.tries >= maxTries:
 		case slices.ContainsFunc(u.After, func(name string) bool { return o.predecessors[name].node == "" }):
 		case now.Before(attempt.notBefore):
-			a.requeue = pure.Soonest(a.requeue, attempt.notBefore.Sub(now))
+			a.requeue = timing.Soonest(a.requeue, attempt.notBefore.Sub(now))
 		default:
 			a.candidates = append(a.candidates, u)
 		}
@@ -98,7 +80,7 @@ func plan(o observation, now time.Time) actions {
 }
 
 // whyDelete returns "" for a pod that should stay.
-func (o observation) whyDelete(pod *corev1.Pod) Outcome {
+func (o observation) whyDelete(pod *corev1.Pod) waitingpod.Outcome {
 	name := taskRunOf(pod)
 	i := slices.IndexFunc(o.upcoming, func(u Upcoming) bool { return u.Run.Name == name })
 	_, isUnschedulable := unschedulableCondition(pod)
@@ -106,24 +88,24 @@ func (o observation) whyDelete(pod *corev1.Pod) Outcome {
 	case o.adoptable[name]:
 		return "" // the TaskRun decides
 	case i < 0:
-		return Unneeded
+		return waitingpod.Unneeded
 	case pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodSucceeded:
-		return Failed
+		return waitingpod.Failed
 	case isUnschedulable, isGated(pod): // a prestarted pod that waits for a node would compete for capacity with the pods of existing TaskRuns
-		return Unschedulable
+		return waitingpod.Unschedulable
 	case !followsPredecessors(pod, o.placementsOf(o.upcoming[i].After), o.claims):
-		return GaveWay
+		return waitingpod.GaveWay
 	default:
 		return ""
 	}
 }
 
-func (o observation) placementsOf(taskRuns []string) []placement {
-	placements := make([]placement, len(taskRuns))
+func (o observation) placementsOf(taskRuns []string) []podPlacement {
+	placements := make([]podPlacement, len(taskRuns))
 	for i, name := range taskRuns {
 		placements[i] = o.predecessors[name]
 	}
 	return placements
 }
 
-func taskRunOf(pod *corev1.Pod) string { return pod.Labels[labelTaskRun] }
+func taskRunOf(pod *corev1.Pod) string { return pod.Labels[crds.LabelTaskRun] }

@@ -9,6 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
 )
 
 // Guarantees 1, 2 and 4: a task's pod is created early, once the preceding tasks' pods are scheduled. An unusable pod is deleted. Retries are limited.
@@ -32,7 +34,7 @@ func TestPlanCreatesAndDeletesPrestartedPods(t *testing.T) {
 		"pod is unschedulable":     {observation{upcoming: b, pods: pods(waitingPod("b", pending(noCPU)))}, "delete b-pod: unschedulable, room 10"},
 		"group's predecessor left": {observation{upcoming: b, pods: pods(waitingPod("b", inGroup))}, "delete b-pod: gave_way, room 10"},
 	} {
-		tc.o.predecessors = map[string]placement{"a": {node: "n1"}}
+		tc.o.predecessors = map[string]podPlacement{"a": {node: "n1"}}
 		a := plan(tc.o, now)
 		var got []string
 		for _, d := range a.deletions {
@@ -71,7 +73,7 @@ func TestPrestartedPodMountsAReadWriteOncePVCOnlyOnThePrecedingTasksNode(t *test
 		"missing PVC":                  {[]option{mounts("missing")}, nil, false},
 	} {
 		predecessor := placementOf(realPod("a", append(tc.predecessor, boundTo("n1"))...))
-		if got := followsPredecessors(waitingPod("b", tc.pod...), []placement{predecessor}, claims); got != tc.want {
+		if got := followsPredecessors(waitingPod("b", tc.pod...), []podPlacement{predecessor}, claims); got != tc.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
@@ -159,7 +161,7 @@ func TestPrestartedPodIsDeletedIfItMayBlockAnotherPod(t *testing.T) {
 	selects := func(pool string) option {
 		return func(p *corev1.Pod) { p.Spec.NodeSelector = map[string]string{"pool": pool} }
 	}
-	sameRun := func(p *corev1.Pod) { p.Labels[labelPipelineRunUID] = "run-uid" }
+	sameRun := func(p *corev1.Pod) { p.Labels[crds.LabelPipelineRunUID] = "run-uid" }
 	elsewhere := func(p *corev1.Pod) { p.Namespace = "elsewhere" }
 	quota := shortage{kind: exceedsQuota, namespace: "ci", resources: []corev1.ResourceName{anyPod}}
 	const late = 2 * time.Minute

@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"cmp"
@@ -30,19 +30,19 @@ func lateValuesMount() corev1.VolumeMount {
 }
 
 // lateLabels returns the labels in which a pod may differ from its prediction. Adoption sets them.
-func lateLabels() []string { return []string{layout.LabelTaskRunUID, crds.LabelWaiting} }
+func lateLabels() []string { return []string{crds.LabelTaskRunUID, crds.LabelWaiting} }
 
 // lateAnnotations is like lateLabels, for annotations.
 func lateAnnotations() []string {
 	return []string{
-		layout.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext",
+		crds.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext",
 		crds.AnnotationFailures, crds.AnnotationCreatedAt, crds.AnnotationPodInputs,
 	}
 }
 
-// waitingPod converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It returns nil if creating the pod
+// asWaitingPod converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It returns nil if creating the pod
 // early could change what the task or its predecessors do. The caller must also check claimsWithFSGroup.
-func waitingPod(built pod.Output, mayShareFiles bool) *corev1.Pod {
+func asWaitingPod(built pod.Output, mayShareFiles bool) *corev1.Pod {
 	predicted, shared := built.Pod, sharedVolumesOf(built)
 	sharesFiles := len(built.Workspaces.Registry.Workspaces)+len(claimsWithFSGroup(predicted, built.Input.Config.OpenShift)) > 0 ||
 		slices.ContainsFunc(stepsOf(predicted), shared.changedByStartOf)

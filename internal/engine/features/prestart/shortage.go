@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"millrace/internal/engine/coschedule"
+	"millrace/crds"
+	"millrace/internal/engine/placement"
 )
 
 const (
@@ -61,7 +62,7 @@ type footprint struct {
 
 func footprintOf(pod *corev1.Pod) footprint {
 	f := footprint{
-		namespace: pod.Namespace, runUID: pod.Labels[labelPipelineRunUID], group: pod.Labels[coschedule.LabelGroup],
+		namespace: pod.Namespace, runUID: pod.Labels[crds.LabelPipelineRunUID], group: pod.Labels[placement.LabelGroup],
 		node: pod.Spec.NodeName, nodeSelector: pod.Spec.NodeSelector, resources: []corev1.ResourceName{anyPod},
 	}
 	lists := []corev1.ResourceList{pod.Spec.Overhead}
@@ -142,7 +143,7 @@ func mustGiveWay(f footprint, shortages []shortage, now time.Time) (must bool, r
 // podShortage returns what an unschedulable or rejected real pod lacks.
 func podShortage(pod *corev1.Pod) shortage {
 	s := shortage{
-		namespace: pod.Namespace, runUID: pod.Labels[labelPipelineRunUID], group: pod.Labels[coschedule.LabelGroup],
+		namespace: pod.Namespace, runUID: pod.Labels[crds.LabelPipelineRunUID], group: pod.Labels[placement.LabelGroup],
 		since: pod.CreationTimestamp.Time, nodeSelector: pod.Spec.NodeSelector,
 	}
 	if name, ok := kubeletLacks(pod.Status.Reason); ok {
@@ -158,7 +159,7 @@ func podShortage(pod *corev1.Pod) shortage {
 	if condition.LastTransitionTime.After(s.since) {
 		s.since = condition.LastTransitionTime.Time
 	}
-	if len(s.resources) == 0 && pod.Annotations[coschedule.AnnotationAssistant] != "" &&
+	if len(s.resources) == 0 && pod.Annotations[placement.AnnotationAssistant] != "" &&
 		strings.Contains(condition.Message, "didn't match pod affinity rules") {
 		s.kind, s.resources = awaitsAssistant, []corev1.ResourceName{anyPod}
 	}

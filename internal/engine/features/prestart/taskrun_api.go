@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"context"
@@ -16,20 +16,22 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
+	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/variables"
 	"millrace/reconcile/call"
 )
 
-// Pod builds the pod that waits for run, or returns nil; see the released taskrun.Reconciler.WaitingPod.
+// Pod builds the waiting pod of a TaskRun that does not exist yet. It returns nil if the task cannot be prestarted.
+// It only reads from the API server, leaves run unchanged, and sets no owner on the pod.
 func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1.Pod, error) {
 	predicted, note, err := predictedRun(run)
 	if err != nil {
 		return nil, err
 	}
 	p := r.DryRun(predicted)
-	if p.API.Adopter == nil || p.API.Core == nil || !plan.Manages(p.Config.ManagedBy, run) {
+	if !planner.Manages(p.Config.ManagedBy, run) {
 		return nil, nil //nolint:nilnil // an ineligible task is not an error
 	}
 	p.Notes.Put(note)
@@ -37,14 +39,14 @@ func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1
 		return nil, err
 	}
 	next := p.Plan(time.Now())
-	if len(next.Lookups) > 0 && !slices.ContainsFunc(next.Lookups, func(image string) bool { return strings.Contains(image, variables.Pending) }) {
-		if err := p.LookUpImages(ctx, next.Lookups); err != nil {
+	if len(next.Images) > 0 && !slices.ContainsFunc(next.Images, func(image string) bool { return strings.Contains(image, variables.Pending) }) {
+		if err := p.LookUpImages(ctx, next.Images); err != nil {
 			return nil, err
 		}
 		next = p.Plan(time.Now())
 	}
 	for _, action := range next.Actions {
-		if create, ok := action.(plan.CreatePod); ok {
+		if create, ok := action.(planner.CreatePod); ok {
 			if applies, err := mayApplyFSGroup(ctx, p, create.Pod); applies {
 				return nil, err
 			}
@@ -83,10 +85,7 @@ func predictedRun(run *crds.TaskRun) (copied *crds.TaskRun, _ *prediction, _ err
 // hostPath and NFS volumes. An installation for one namespace may not read volumes.
 func mayApplyFSGroup(ctx context.Context, p *taskrun.Pass, waiting *corev1.Pod) (bool, error) {
 	for _, claim := range claimsWithFSGroup(waiting, p.Config.OpenShift) {
-		if p.API.Volumes == nil {
-			return true, nil
-		}
-		switch volume, err := p.API.Volumes.GetBoundVolume(ctx, p.Named(claim)); {
+		switch volume, err := p.API.GetBoundVolume(ctx, p.Named(claim)); {
 		case err != nil && !call.IsAnswer(err):
 			return true, fmt.Errorf("get the volume of PersistentVolumeClaim %s: %w", claim, err)
 		case err != nil, volume.Spec.HostPath == nil && volume.Spec.NFS == nil:
@@ -96,14 +95,9 @@ func mayApplyFSGroup(ctx context.Context, p *taskrun.Pass, waiting *corev1.Pod) 
 	return false, nil
 }
 
-var errNoAdopter = errors.New("cannot adopt the run's waiting pod: the Client must be or embed an *APIClient")
-
 // Perform reads the pod for the next plan if the patch fails with a known outcome. The kubelet may have
 // updated the pod, or an earlier reconcile may have adopted it.
 func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, err error) {
-	if p.API.Adopter == nil || p.API.Core == nil {
-		return false, errNoAdopter
-	}
 	switch because, err := changedInput(ctx, p, a.Ordinary); {
 	case err != nil:
 		return false, err
@@ -128,7 +122,7 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 	if err != nil {
 		return false, fmt.Errorf("encode patch: %w", err)
 	}
-	adopted, err := p.API.Adopter.AdoptPod(ctx, p.Named(a.Name), patch)
+	adopted, err := p.API.PatchPod(ctx, p.Named(a.Name), patch)
 	switch {
 	case err == nil:
 		p.WrotePod(adopted.ResourceVersion)
@@ -136,7 +130,7 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 		p.SyncMemory() // the steps may start now, so record that they must not run again
 		return false, nil
 	case call.UnlessGone(err) == nil:
-	case call.IsAnswer(err), call.WebhookAway(err):
+	case call.IsAnswer(err), rejection.WebhookAway(err):
 		p.Notes.Put(adoptionError{fmt.Errorf("the API server rejected its adoption: %w", err)})
 	default:
 		return false, err
@@ -145,10 +139,7 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 }
 
 func (a discardPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, err error) {
-	if p.API.Adopter == nil {
-		return false, errNoAdopter
-	}
-	switch err := p.API.Adopter.DiscardPod(ctx, p.Named(a.Name), a.UID, a.Version); {
+	switch err := p.API.DiscardPod(ctx, p.Named(a.Name), a.UID, a.Version); {
 	case err == nil:
 		klog.FromContext(ctx).V(2).Info("Deleted a waiting pod instead of adopting it", "pod", a.Name, "because", a.Because)
 		p.Waiting = nil

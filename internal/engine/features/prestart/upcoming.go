@@ -1,4 +1,4 @@
-package waiting
+package prestart
 
 import (
 	"maps"
@@ -7,7 +7,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/engine/features/prestart"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -21,9 +20,9 @@ const maxUpcoming = 64
 
 // predict returns the TaskRuns that will start when the running ones have completed, or else the children whose
 // results must be read first. It uses its own DAG and variables, so no placeholder can reach a real child.
-func predict(o planner.Observation, now time.Time, config *planner.Config, declared declaredResults) (upcoming []prestart.Upcoming, needed []string) {
+func predict(o planner.Observation, now time.Time, config *planner.Config, declared declaredResults) (upcoming []Upcoming, needed []string) {
 	run := o.Run
-	if run.Status.PipelineSpec == nil || run.IsDone() || run.IsCancelled() || run.DeletionTimestamp != nil || o.Unreadable != nil {
+	if run.Status.PipelineSpec == nil || run.IsDone() || run.IsCancelled() || run.DeletionTimestamp != nil || o.DecodeErr != nil {
 		return nil, nil
 	}
 	p := &planner.Planner{Observation: o, Now: now, Config: config}
@@ -42,7 +41,7 @@ func predict(o planner.Observation, now time.Time, config *planner.Config, decla
 
 // predictTaskRuns builds up to limit children of t. It reports no error, because the real attempt
 // to start the task will.
-func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []prestart.Upcoming) {
+func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []Upcoming) {
 	combinations, f := p.DAG.Scope.Combinations(t.Node)
 	if f != nil || t.DynamicMatrix && expand.HasPending(combinations) { // the children's names depend on their number
 		return nil
@@ -58,7 +57,7 @@ func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []
 		if p.Run.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles {
 			run.Annotations[crds.AnnotationPrestart] = crds.PrestartSharedFiles
 		}
-		upcoming = append(upcoming, prestart.Upcoming{Run: run, After: t.After})
+		upcoming = append(upcoming, Upcoming{Run: run, After: t.After})
 	}
 	return upcoming
 }

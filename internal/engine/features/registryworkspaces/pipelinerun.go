@@ -31,7 +31,7 @@ func store(_ *planner.Planner, run *crds.PipelineRun) *failure.Failure {
 	if err != nil {
 		return failure.Invalid("%v", err)
 	}
-	if registry.Repository != "" && !rerun.IsRerun(run) {
+	if registry.Repository != "" && !rerunplan.IsRerun(run) {
 		run.Status.Annotations[crds.AnnotationWorkspaceInputs] = registry.String()
 	}
 	return nil
@@ -107,7 +107,7 @@ func reportWorkspaces(b *runstatus.Builder, r *runstatus.Report) {
 		return
 	}
 	problems := crds.WorkspaceProblems{Lost: files.Lost, Failure: workspaceFailure(b.DAG)}
-	r.Status.Annotations = pure.Merged(r.Status.Annotations, map[string]string{
+	r.Status.Annotations = collect.Merged(r.Status.Annotations, map[string]string{
 		crds.StatusWorkspaceOutputs: files.Digests.String(), crds.StatusWorkspaceProblems: problems.String(),
 	})
 	b.NeedsResults = true

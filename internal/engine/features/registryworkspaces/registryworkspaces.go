@@ -18,14 +18,14 @@ import (
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
-		Plan: plan.Feature{
+		Plan: taskplanner.Feature{
 			Start: checkFiles, Progress: withPullReport, Running: withTransfer, Report: reportPush,
 			Override: stopTransfer, Stop: saveFilesFirst, End: recordFileOutcome,
 		},

@@ -50,10 +50,10 @@ func addPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) c
 	problems, _ := crds.WorkspaceProblemsOf(status.Annotations)
 	problems.Incomplete = cmp.Or(problems.Incomplete, join(missing, report.Conflict))
 	if problems.Incomplete != "" {
-		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceProblems: problems.String()})
+		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceProblems: problems.String()})
 	}
 	if warning := join(problems.Incomplete, report.Warning); warning != "" {
-		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceWarning: warning})
+		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceWarning: warning})
 	}
 	return status
 }
@@ -77,7 +77,7 @@ func withPushReport(run *crds.TaskRun, status crds.TaskRunStatus, report pushRep
 	for name, digest := range report.Outputs {
 		outputs[name] = []string{digest}
 	}
-	status.Annotations = pure.Merged(status.Annotations, map[string]string{
+	status.Annotations = collect.Merged(status.Annotations, map[string]string{
 		crds.StatusWorkspaceOutputs: outputs.String(), crds.StatusWorkspaceSeconds: strconv.FormatFloat(report.Seconds, 'f', -1, 64),
 	})
 	return status, nil

@@ -28,9 +28,9 @@ func podAfterPush(step, push int32, pushMessage string) *corev1.Pod {
 }
 
 func complete(run *crds.TaskRun, pod *corev1.Pod) (crds.TaskRunStatus, crds.Condition) {
-	var out plan.Outcome
+	var out planner.Outcome
 	out.Status, out.Condition = status.Completed(run, crds.TaskRunStatus{}, pod, nil, nil)
-	reportPush(&plan.Planner{Observation: plan.Observation{Run: run, PodLookup: plan.PodLookup{Pod: pod}}}, &out)
+	reportPush(&planner.Planner{Observation: planner.Observation{Run: run, PodLookup: planner.PodLookup{Pod: pod}}}, &out)
 	return out.Status, out.Condition
 }
 

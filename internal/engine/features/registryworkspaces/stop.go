@@ -75,19 +75,19 @@ func (a stoppedAttempt) deadline(pod *corev1.Pod) time.Time {
 }
 
 // stopTransfer plans for an attempt that has been stopped while it saves its files, or that must end during a pull or push.
-func stopTransfer(pl *plan.Planner) (plan.Plan, bool) {
+func stopTransfer(pl *planner.Planner) (planner.Plan, bool) {
 	if stopped := stoppedAttemptOf(pl.Run); stopped != nil { // its timeout no longer applies
 		return awaitSavedFiles(pl, stopped), true
 	}
-	if pl.State != plan.Cancelled && pl.State != plan.TimedOut {
-		return plan.Plan{}, false
+	if pl.State != planner.Cancelled && pl.State != planner.TimedOut {
+		return planner.Plan{}, false
 	}
 	transfer := unfinishedTransfer(&pl.Observation)
 	switch {
 	case transfer.Container == "":
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	case transfer.Error == "" && !bool(notes.Get[logIsCurrent](pl.Notes)):
-		return plan.Plan{Why: "the attempt ends while its files are moved", Actions: []plan.Action{readLog{transfer.Container}}}, true
+		return planner.Plan{Why: "the attempt ends while its files are moved", Actions: []planner.Action{readLog{transfer.Container}}}, true
 	}
 	reason, message := pl.StopReason()
 	cause := cmp.Or(transfer.Error, notes.Get[transferLog](pl.Kept).WarningFor(transferID(pl.Pod, transfer.Container)))
@@ -105,18 +105,18 @@ func stoppedAttemptOf(run *crds.TaskRun) *stoppedAttempt {
 
 // saveFilesFirst delays the end of a failed attempt until its pod has pushed the workspace files. It records the failure and stops the pod,
 // which pushes during its termination grace period. The pod is not deleted, because its status reports whether the push succeeded.
-func saveFilesFirst(pl *plan.Planner, out plan.Outcome) (plan.Plan, bool) {
+func saveFilesFirst(pl *planner.Planner, out planner.Outcome) (planner.Plan, bool) {
 	runStatus, failed := out.Status, out.Condition
 	if !maySaveFiles(pl.Pod) || pl.NodeProblem() != "" || len(registryFilesOf(pl, runStatus.TaskSpec).writable) == 0 {
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	}
 	ran := commandsMayHaveRun(&pl.Observation)
 	startUnknown := !ran && status.StartMayBeUnreported(pl.Pod)
 	switch {
 	case !ran && !pl.PodFromServer:
-		return plan.Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
+		return planner.Plan{Why: "the steps have changed no files, according to the cache", FindPod: true}, true
 	case !ran && !startUnknown && !pushStarted(pl.Pod): // a push that has started must finish, because a sidecar may have written files
-		return plan.Plan{}, false
+		return planner.Plan{}, false
 	}
 	stopped := stoppedAttempt{
 		Pod: pl.Pod.Name, Reason: crds.TaskRunReason(failed.Reason), Message: failed.Message, Cause: pl.CauseOf(failed),
@@ -124,33 +124,33 @@ func saveFilesFirst(pl *plan.Planner, out plan.Outcome) (plan.Plan, bool) {
 		StartUnknown: startUnknown, Results: runStatus.Results, Artifacts: runStatus.Artifacts,
 	}
 	runStatus.Results, runStatus.Artifacts = nil, nil
-	runStatus.Annotations = pure.Merged(runStatus.Annotations, map[string]string{crds.StatusWorkspaceSaving: stopped.String()})
+	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusWorkspaceSaving: stopped.String()})
 	saving := status.InProgress(crds.TaskRunReasonRunning, "saving the workspace files of the stopped attempt: "+failed.Message)
 	p := pl.PatchStatus("the attempt ends once it has saved its files: "+failed.Reason, pl.WithCondition(runStatus, saving))
 	if status.NeedsStop(pl.Pod) {
-		p.Actions = append(p.Actions, plan.StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID})
+		p.Actions = append(p.Actions, planner.StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
 	p.Requeue = pl.CapDelayIfPodUncached(stopped.deadline(pl.Pod).Sub(pl.Clock.Now))
 	return p, true
 }
 
 // awaitSavedFiles ends the attempt that saveFilesFirst stopped, once the workspace push has ended or saveWait has passed.
-func awaitSavedFiles(pl *plan.Planner, stopped *stoppedAttempt) plan.Plan {
+func awaitSavedFiles(pl *planner.Planner, stopped *stoppedAttempt) planner.Plan {
 	owned := pl.OwnsPod()
 	pl.Cause = &stopped.Cause
-	var stop plan.Action
+	var stop planner.Action
 	if owned && status.NeedsStop(pl.Pod) {
-		stop = plan.StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID}
+		stop = planner.StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID}
 	}
 	if wait := stopped.deadline(pl.Pod).Sub(pl.Clock.Now); wait > 0 && owned && mayReportPush(pl.Pod) && pl.NodeProblem() == "" {
-		p := plan.Plan{Why: "the stopped pod saves its files", Requeue: pl.CapDelayIfPodUncached(wait)}
+		p := planner.Plan{Why: "the stopped pod saves its files", Requeue: pl.CapDelayIfPodUncached(wait)}
 		if stop != nil {
-			p.Actions = []plan.Action{stop}
+			p.Actions = []planner.Action{stop}
 		}
 		return p
 	}
 	if owned && mayReportPush(pl.Pod) && !pl.PodFromServer {
-		return plan.Plan{Why: "the push has not ended in time, according to the cache", FindPod: true}
+		return planner.Plan{Why: "the push has not ended in time, according to the cache", FindPod: true}
 	}
 	reason, message := stopped.Reason, stopped.Message
 	if pl.Run.IsCancelled() && reason != crds.TaskRunReasonCancelled {
@@ -163,14 +163,14 @@ func awaitSavedFiles(pl *plan.Planner, stopped *stoppedAttempt) plan.Plan {
 	}
 	runStatus := pl.Run.Status
 	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts
-	var p plan.Plan
+	var p planner.Plan
 	if reason == crds.TaskRunReasonCancelled || pl.PodHasOtherOwner() { // see StopAttempt
 		p = pl.CompleteRun(runStatus, status.Failed(reason, message))
 	} else {
 		p = pl.CompleteAttempt(runStatus, status.Failed(reason, message), stop)
 	}
 	if owned && pl.Pod.DeletionTimestamp == nil && !pl.Config.KeepsPod(reason) { // delete the pod last, because its status holds the result of the push
-		p.Actions = append(p.Actions, plan.DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID})
+		p.Actions = append(p.Actions, planner.DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
 	return p
 }

@@ -17,6 +17,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/engine/timing"
 )
 
 // registryFiles describes how a task uses registry workspaces, whose files are stored in an OCI registry between tasks.
@@ -28,7 +29,7 @@ type registryFiles struct {
 }
 
 // registryFilesOf returns how the run uses its registry workspaces, if it has any. spec is the resolved task, or nil before resolution.
-func registryFilesOf(pl *plan.Planner, spec *crds.TaskSpec) (files registryFiles) {
+func registryFilesOf(pl *planner.Planner, spec *crds.TaskSpec) (files registryFiles) {
 	files.RegistryWorkspaces, _ = crds.RegistryWorkspacesOf(pl.Run.Annotations, pl.Run.Spec.Workspaces)
 	if len(files.Workspaces) == 0 || spec == nil {
 		return files
@@ -43,7 +44,7 @@ func registryFilesOf(pl *plan.Planner, spec *crds.TaskSpec) (files registryFiles
 }
 
 // commandsMayHaveRun reports whether the attempt's steps may have changed their workspaces.
-func commandsMayHaveRun(o *plan.Observation) bool {
+func commandsMayHaveRun(o *planner.Observation) bool {
 	if !o.OwnsPod() {
 		return o.AttemptStarted() || o.PodMayRunSteps()
 	}
@@ -52,10 +53,10 @@ func commandsMayHaveRun(o *plan.Observation) bool {
 
 // recordFileOutcome records in the final status of an attempt which workspace files were saved or lost. If the pull or
 // push failed, it gives the condition a reason that onError: continue does not ignore.
-func recordFileOutcome(pl *plan.Planner, out *plan.Outcome) {
+func recordFileOutcome(pl *planner.Planner, out *planner.Outcome) {
 	runStatus, condition := out.Status, out.Condition
 	files := registryFilesOf(pl, runStatus.TaskSpec)
-	if len(files.Workspaces) == 0 || pl.DecodeErr != nil || plan.HoldsFailedAttempt(pl.Run) {
+	if len(files.Workspaces) == 0 || pl.DecodeErr != nil || planner.HoldsFailedAttempt(pl.Run) {
 		return
 	}
 	ran, transfer := commandsMayHaveRun(&pl.Observation), unfinishedTransfer(&pl.Observation)
@@ -94,7 +95,7 @@ func recordFileOutcome(pl *plan.Planner, out *plan.Outcome) {
 	if transferFailed || crds.IsWorkspaceFailure(condition.Reason) {
 		problems.Failure = condition.Message
 	}
-	runStatus.Annotations = pure.Merged(runStatus.Annotations, nil)
+	runStatus.Annotations = collect.Merged(runStatus.Annotations, nil)
 	delete(runStatus.Annotations, crds.StatusWorkspaceSaving)
 	if recorded || condition.Status != corev1.ConditionTrue { // if a failed run lacked this annotation, its parent would assume that files were lost
 		runStatus.Annotations[crds.StatusWorkspaceProblems] = problems.String()
@@ -109,8 +110,8 @@ func transferID(pod *corev1.Pod, container string) types.UID {
 
 // unfinishedTransfer returns the attempt's workspace pull or push if it is running or has failed. It returns the zero
 // value if the node is not ready, because the pod's status may then be out of date.
-func unfinishedTransfer(o *plan.Observation) unfinished {
-	if !o.OwnsPod() || plan.HoldsFailedAttempt(o.Run) {
+func unfinishedTransfer(o *planner.Observation) unfinished {
+	if !o.OwnsPod() || planner.HoldsFailedAttempt(o.Run) {
 		return unfinished{}
 	}
 	transfer := transferOfPod(o.Pod)
@@ -121,25 +122,25 @@ func unfinishedTransfer(o *plan.Observation) unfinished {
 }
 
 // checkFiles fails a run that mounts lost files, without a retry, which would lack the same files. It also explains a rejected pod.
-func checkFiles(pl *plan.Planner, next *crds.TaskRunStatus) (plan.Plan, bool) {
-	if pl.CreateErr != nil && plan.IsPodSecurityViolation(pl.CreateErr) {
+func checkFiles(pl *planner.Planner, next *crds.TaskRunStatus) (planner.Plan, bool) {
+	if pl.CreateErr != nil && planner.IsPodSecurityViolation(pl.CreateErr) {
 		pl.CreateErr = fmt.Errorf("%w%s", pl.CreateErr, rootHint(pl.Run, pl.CreateErr))
 	}
-	if pl.State != plan.Unresolved {
-		return plan.Plan{}, false
+	if pl.State != planner.Unresolved {
+		return planner.Plan{}, false
 	}
 	if files := registryFilesOf(pl, next.TaskSpec); files.missing != "" && !files.AllowIncomplete {
 		return pl.CompleteRun(*next, status.Failed(crds.TaskRunReasonWorkspacePullFailed, files.missing)), true
 	}
-	return plan.Plan{}, false
+	return planner.Plan{}, false
 }
 
-func withPullReport(pl *plan.Planner, runStatus crds.TaskRunStatus) crds.TaskRunStatus {
+func withPullReport(pl *planner.Planner, runStatus crds.TaskRunStatus) crds.TaskRunStatus {
 	return addPullReport(runStatus, pl.Pod, registryFilesOf(pl, runStatus.TaskSpec).missing)
 }
 
 // reportPush records the files that a completed pod has pushed, and fails the attempt if they are lost.
-func reportPush(pl *plan.Planner, out *plan.Outcome) {
+func reportPush(pl *planner.Planner, out *planner.Outcome) {
 	pushed, lost := withWorkspaceOutputs(pl.Run, out.Status, pl.Pod)
 	out.Status = pushed
 	switch c := &out.Condition; {
@@ -159,23 +160,23 @@ const slowTransfer = 5 * time.Second
 
 // A transferLog notes the error, if any, in the last log that was read. logIsCurrent notes that this reconcile has read it.
 type (
-	transferLog  struct{ plan.EventCheck }
+	transferLog  struct{ planner.EventCheck }
 	logIsCurrent bool
 )
 
 // withTransfer polls the log of a slow pull or push, and reports the error that makes it retry.
-func withTransfer(pl *plan.Planner, runStatus crds.TaskRunStatus, p plan.Plan) plan.Plan {
+func withTransfer(pl *planner.Planner, runStatus crds.TaskRunStatus, p planner.Plan) planner.Plan {
 	transfer, now := unfinishedTransfer(&pl.Observation), pl.Clock.Now
 	if transfer.Container == "" || transfer.Error != "" {
 		return p
 	}
 	if wait := transfer.Since.Add(slowTransfer).Sub(now); wait > 0 {
-		p.Requeue = pure.Soonest(p.Requeue, wait)
+		p.Requeue = timing.Soonest(p.Requeue, wait)
 		return p
 	}
 	id, log := transferID(pl.Pod, transfer.Container), notes.Get[transferLog](pl.Kept)
 	if !log.IsFresh(id, now) {
-		return plan.Plan{Why: "moving the files takes long", Actions: []plan.Action{readLog{transfer.Container}}}
+		return planner.Plan{Why: "moving the files takes long", Actions: []planner.Action{readLog{transfer.Container}}}
 	}
 	if cause := log.WarningFor(id); cause != "" {
 		if status.PodStarted(pl.Pod) {
@@ -184,6 +185,6 @@ func withTransfer(pl *plan.Planner, runStatus crds.TaskRunStatus, p plan.Plan) p
 		p = pl.PatchStatus("a transfer is being retried", pl.WithCondition(runStatus, status.InProgress(transfer.Retrying(cause))))
 		p.Requeue = pl.CapDelayIfPodUncached(pl.Clock.UntilTimeout(runStatus))
 	}
-	p.Requeue = pure.Soonest(p.Requeue, log.UntilNextCheck(now))
+	p.Requeue = timing.Soonest(p.Requeue, log.UntilNextCheck(now))
 	return p
 }

@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"cmp"
@@ -31,9 +31,9 @@ type snapshot struct {
 func copySource(p *planner.Planner) (planner.Plan, bool) {
 	s := notes.Get[*snapshot](p.Notes)
 	switch {
-	case rerun.NeedsRequester(p.Run):
+	case rerunplan.NeedsRequester(p.Run):
 		return nameRequester(p, cmp.Or(s, &snapshot{})), true
-	case s == nil, rerun.IsRerun(p.Run), p.State == planner.CancelledEarly:
+	case s == nil, rerunplan.IsRerun(p.Run), p.State == planner.CancelledEarly:
 		return planner.Plan{}, false
 	case len(s.Pending) > 0:
 		return p.AwaitResolver(crds.PipelineRunReasonResolvingTaskRef, "definitions to compare", s.Pending...), true
@@ -42,7 +42,7 @@ func copySource(p *planner.Planner) (planner.Plan, bool) {
 	}
 }
 
-// nameRequester writes the annotation that tells a rerun from copies of it; see rerun.NeedsRequester.
+// nameRequester writes the annotation that tells a rerun from copies of it; see rerunplan.NeedsRequester.
 func nameRequester(p *planner.Planner, s *snapshot) planner.Plan {
 	name := cmp.Or(s.CopyOf, p.Run.Name)
 	patch := planner.PatchMetadata{Annotations: map[string]string{crds.AnnotationReuseRequest: name + "/" + p.Run.Annotations[crds.AnnotationRerunOf]}}
@@ -87,7 +87,8 @@ func withSigningDisabled(p *planner.Planner, next planner.Plan) planner.Plan {
 		return next
 	}
 	completion, _ := next.Actions[last].(planner.PatchStatus)
-	if !rerun.ChainsWatches(p.Run) && slices.ContainsFunc(completion.Status.Results, func(r crds.PipelineRunResult) bool { return rerun.IsSubject(r.Name) }) {
+	isSubject := func(r crds.PipelineRunResult) bool { return rerunplan.IsSubject(r.Name) }
+	if !rerunplan.ChainsWatches(p.Run) && slices.ContainsFunc(completion.Status.Results, isSubject) {
 		return disable()
 	}
 	affected := affectedByReuse(p.DAG)
@@ -100,7 +101,7 @@ func withSigningDisabled(p *planner.Planner, next planner.Plan) planner.Plan {
 		if !read {
 			unread = append(unread, c.Name)
 		}
-		if slices.ContainsFunc(results, func(r crds.TaskRunResult) bool { return rerun.IsSubject(r.Name) }) {
+		if slices.ContainsFunc(results, func(r crds.TaskRunResult) bool { return rerunplan.IsSubject(r.Name) }) {
 			return disable()
 		}
 	}

@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"context"
@@ -12,7 +12,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/planner"
@@ -24,9 +23,9 @@ import (
 
 // A decision is what a run takes from its source, whether it is a rerun or has a reuse key.
 type decision struct {
-	rerun.Verdict
+	rerunplan.Verdict
 
-	plan rerun.Plan
+	plan rerunplan.Plan
 }
 
 // A remoteVersioner returns the version of a definition from a resolver.
@@ -34,20 +33,20 @@ type remoteVersioner func(kind string, ref crds.ResolverRef) (string, error)
 
 // decide selects the tasks of source to reuse, and verifies them. problem says why source is unavailable.
 func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVersion remoteVersioner) (d decision, problem string, err error) {
-	facts := rerun.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
+	facts := rerunplan.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
 	facts.Version = func(kind, name string) (string, error) {
-		if ref, ok := rerun.RemoteRef(name); ok {
+		if ref, ok := rerunplan.RemoteRef(name); ok {
 			return remoteVersion(kind, ref)
 		}
-		return readVersion(ctx, r.API.Reuse.RESTClient(), r.Run.Namespace, kind, name)
+		return readVersion(ctx, r.API.Core(), r.Run.Namespace, kind, name)
 	}
-	if d.plan, err = rerun.Decide(source, facts.Child); err == nil {
+	if d.plan, err = rerunplan.Decide(source, facts.Child); err == nil {
 		facts.Claims, err = r.findClaims(ctx, source)
 	}
 	if err == nil {
-		d.Verdict, err = rerun.Verify(source, d.plan, facts)
+		d.Verdict, err = rerunplan.Verify(source, d.plan, facts)
 	}
-	if errors.As(err, new(rerun.UnavailableError)) || errors.As(err, new(rerun.UploadError)) {
+	if errors.As(err, new(rerunplan.UnavailableError)) || errors.As(err, new(rerunplan.UploadError)) {
 		return d, err.Error(), nil
 	}
 	return d, "", err
@@ -55,8 +54,8 @@ func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVers
 
 // annotations returns the status annotations that store the decision.
 func (d decision) annotations(source *crds.PipelineRun) (map[string]string, error) {
-	annotations, err := rerun.Annotations(source, d.plan, concurrency.Strip)
-	annotations = pure.Merged(annotations, d.Reads.Record())
+	annotations, err := rerunplan.Annotations(source, d.plan)
+	annotations = collect.Merged(annotations, d.Reads.Record())
 	for workspace, claim := range d.Claims {
 		annotations[crds.StatusClaimOf+workspace] = claim.Name
 	}
@@ -65,18 +64,18 @@ func (d decision) annotations(source *crds.PipelineRun) (map[string]string, erro
 
 // claims returns the PVCs to take over. The order is fixed, so that the first one decides between two simultaneous runs.
 func (d decision) claims() []*metav1.PartialObjectMetadata {
-	return pure.Map(slices.Sorted(maps.Keys(d.Claims)), func(workspace string) *metav1.PartialObjectMetadata { return d.Claims[workspace] })
+	return collect.Map(slices.Sorted(maps.Keys(d.Claims)), func(workspace string) *metav1.PartialObjectMetadata { return d.Claims[workspace] })
 }
 
-func (r loader) newChildGetter(ctx context.Context) rerun.Getter {
-	return rerun.ReadOnce(func(kind, name string) (*rerun.Record, error) {
+func (r loader) newChildGetter(ctx context.Context) rerunplan.Getter {
+	return rerunplan.ReadOnce(func(kind, name string) (*rerunplan.Record, error) {
 		c, err := r.GetChild(ctx, kind, name)
 		if apierrors.IsNotFound(err) {
-			return nil, nil // see rerun.Getter
+			return nil, nil // see rerunplan.Getter
 		} else if err != nil {
 			return nil, err
 		}
-		return &rerun.Record{Object: c.Object, Status: c.Status, Reason: c.Reason, Cancelled: c.Cancelled, Params: c.Params, Results: c.Results}, nil
+		return &rerunplan.Record{Object: c.Object, Status: c.Status, Reason: c.Reason, Cancelled: c.Cancelled, Params: c.Params, Results: c.Results}, nil
 	})
 }
 
@@ -84,7 +83,7 @@ func (r loader) newChildGetter(ctx context.Context) rerun.Getter {
 func (r loader) findClaims(ctx context.Context, source *crds.PipelineRun) (map[string]*metav1.PartialObjectMetadata, error) {
 	claimNames, f := claimsByWorkspace(source, r.PlannerConfig())
 	if f != nil {
-		return nil, rerun.UnavailableError(f.Message + rerun.RerunAll)
+		return nil, rerunplan.UnavailableError(f.Message + rerunplan.RerunAll)
 	}
 	claims := map[string]*metav1.PartialObjectMetadata{}
 	for _, b := range source.Spec.Workspaces {
@@ -100,7 +99,7 @@ func (r loader) findClaims(ctx context.Context, source *crds.PipelineRun) (map[s
 		if err != nil {
 			return nil, err
 		} else if !found || claim.DeletionTimestamp != nil {
-			return nil, rerun.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", name, b.Name) + rerun.RerunAll)
+			return nil, rerunplan.UnavailableError(fmt.Sprintf("PVC %q of workspace %q has been deleted", name, b.Name) + rerunplan.RerunAll)
 		}
 		claims[b.Name] = claim
 	}
@@ -119,9 +118,9 @@ func resolveVersion(ctx context.Context, p *pipelinerun.Pass, kind string, ref c
 	}
 	switch {
 	case out.Pending: // the caller decides again later; until then, the other fetches can start too
-		return rerun.Unchecked, out, err
+		return rerunplan.Unchecked, out, err
 	case out.Document == nil:
-		return rerun.Unreadable, out, err
+		return rerunplan.Unreadable, out, err
 	default:
 		return objectstate.DocumentDigest(out.Document.Raw), out, err
 	}

@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"context"
@@ -25,16 +25,13 @@ var templateClaimName = regexp.MustCompile(`-[0-9a-f]{10}$`)
 // markForeignClaims records on each PVC of another PipelineRun that pod can write to it, so that no retest reuses the files there.
 // The mark is on the PVC because it must outlive this run.
 func markForeignClaims(ctx context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan bool, _ error) {
-	if p.API.Core == nil {
-		return false, nil
-	}
 	for _, v := range pod.Spec.Volumes {
 		claim := v.PersistentVolumeClaim
 		if claim == nil || claim.ReadOnly || !templateClaimName.MatchString(claim.ClaimName) || ownsClaim(p, claim.ClaimName) ||
 			!canWrite(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), v.Name) {
 			continue
 		}
-		switch err := markClaim(ctx, p.API.Core, p.Run, claim.ClaimName); {
+		switch err := markClaim(ctx, p.API.Core(), p.Run, claim.ClaimName); {
 		case err == nil, apierrors.IsNotFound(err):
 		case apierrors.IsForbidden(err): // a controller that may not patch PVCs cannot reuse them either
 			message := fmt.Sprintf("cannot record that this run mounts the PVC %q: %v", claim.ClaimName, err)

@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"cmp"
@@ -21,7 +21,7 @@ import (
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
-	"millrace/reconcile/call"
+	"millrace/internal/engine/runclient"
 )
 
 // keyInput names the digest of the reuse key and of where the run's commit comes from.
@@ -131,7 +131,7 @@ func comparisonScope(p *pipelinerun.Pass) *resolution.Scope {
 func stepActionFinder(p *pipelinerun.Pass) resolution.Finder[crds.StepAction] {
 	uncached := func(types.NamespacedName) (_ crds.StepAction, _ bool, _ error) { return }
 	return func(ctx context.Context, key types.NamespacedName) (_ *crds.StepAction, unavailable, err error) {
-		return call.Find(ctx, key, uncached, p.API.Reuse.GetStepAction)
+		return runclient.Find(ctx, key, uncached, p.API.GetStepAction)
 	}
 }
 
@@ -167,7 +167,7 @@ func storedInputs(run *crds.PipelineRun) (digests map[string]string) {
 }
 
 func differingInputs(a, b map[string]string) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(pure.Merged(a, b))), func(name string) bool { return a[name] == b[name] })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(collect.Merged(a, b))), func(name string) bool { return a[name] == b[name] })
 }
 
 func replaceGitSecret(run *crds.PipelineRun, text, replacement string) string {

@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
@@ -62,13 +63,13 @@ func prepareReuse(p *planner.Planner, q query) (planner.Plan, bool) {
 	switch a := notes.Get[*answer](p.Notes); {
 	case q.Run.Annotations[crds.AnnotationReuseKey] == "", runinfo.IsNested(p.Run):
 		return planner.Plan{}, false
-	case rerun.IsRerun(p.Run), p.Run.Status.Annotations[crds.StatusNotReused] != "": // crds.AnnotationRerunOf has decided
+	case rerunplan.IsRerun(p.Run), p.Run.Status.Annotations[crds.StatusNotReused] != "": // crds.AnnotationRerunOf has decided
 		return planner.Plan{}, false
 	// No key describes uploaded files. A run that already has children was started by Tekton.
 	case p.Run.Annotations[crds.AnnotationLocalSource] != "", len(p.Children) > 0:
 		return planner.Plan{}, false
 	case a == nil:
-		return planner.LookUp("the run has a reuse key", q), true
+		return planner.Plan{Why: "the run has a reuse key", Lookup: q}, true
 	case len(a.Pending) > 0:
 		return p.AwaitResolver(crds.PipelineRunReasonResolvingTaskRef, "definitions to compare", a.Pending...), true
 	case a.Reserve == nil:
@@ -113,24 +114,24 @@ func sourceProblem(o *planner.Observation, source *crds.PipelineRun, inputs map[
 		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own)
 	}
 	if names := differingInputs(inputs, storedInputs(source)); len(names) > 0 {
-		return "it differs in " + rerun.List(names)
+		return "it differs in " + collect.List(names)
 	}
 	if name, uid, ok := strings.Cut(continuedBy(source), "/"); ok && types.UID(uid) != o.Run.UID {
 		return fmt.Sprintf("PipelineRun %q has already continued it", name)
 	}
-	if problems, _ := crds.WorkspaceProblemsOf(source.Status.Annotations); problems.Failure != "" && rerun.IsRerun(source) {
+	if problems, _ := crds.WorkspaceProblemsOf(source.Status.Annotations); problems.Failure != "" && rerunplan.IsRerun(source) {
 		return "its reused workspace files may be gone"
 	}
 	return ""
 }
 
 // onlyJudgesIgnoredFailures reports whether plan reuses a failure and runs only finally tasks. If they check that failure, no retest could pass.
-func onlyJudgesIgnoredFailures(source *crds.PipelineRun, plan rerun.Plan) (reusesFailure bool) {
+func onlyJudgesIgnoredFailures(source *crds.PipelineRun, plan rerunplan.Plan) (reusesFailure bool) {
 	for _, step := range plan.Steps[:len(source.Status.PipelineSpec.Tasks)] {
-		if step.Action == rerun.Run || step.Action == rerun.Repeat {
+		if step.Action == rerunplan.Run || step.Action == rerunplan.Repeat {
 			return false
 		}
-		reusesFailure = reusesFailure || slices.ContainsFunc(plan.Reused[step.Task], func(c rerun.Child) bool { return c.Failed })
+		reusesFailure = reusesFailure || slices.ContainsFunc(plan.Reused[step.Task], func(c rerunplan.Child) bool { return c.Failed })
 	}
 	return reusesFailure
 }

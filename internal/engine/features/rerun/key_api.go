@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"cmp"
@@ -31,10 +31,7 @@ func (q query) Perform(ctx context.Context, p *pipelinerun.Pass) (replan bool, _
 // findReuse answers the planner's query. It reads from the API server, because a stale cache could hide a newer run.
 func (r loader) findReuse(ctx context.Context, q *query) (*answer, error) {
 	reuse := &answer{Annotations: map[string]string{}}
-	switch {
-	case r.API.Reuse == nil || r.API.Objects == nil:
-		return reuseNothing(reuse, "this controller has no ReuseClient or ObjectClient"), nil
-	case !identifiesCommit(q.Key):
+	if !identifiesCommit(q.Key) {
 		const advice = "use the full hash of the commit, as text or from a string param"
 		return reuseNothing(reuse, fmt.Sprintf("%s is %.100q: %s", crds.AnnotationReuseKey, q.Key, advice)), nil
 	}
@@ -64,14 +61,14 @@ func (r loader) findReuse(ctx context.Context, q *query) (*answer, error) {
 		problem, err = r.continueFrom(ctx, q, source, reuse)
 	}
 	if problem != "" {
-		reuseNothing(reuse, fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, strings.TrimSuffix(problem, rerun.RerunAll)))
+		reuseNothing(reuse, fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, strings.TrimSuffix(problem, rerunplan.RerunAll)))
 	}
 	return reuse, err
 }
 
 // latestWithKey returns the run with this key that completed last, or nil. Anyone can set the label, so only the status counts.
 func (r loader) latestWithKey(ctx context.Context, namespace, key string) (latest *crds.PipelineRun, _ error) {
-	runs, err := r.API.Reuse.SelectPipelineRuns(ctx, namespace, crds.LabelReuse+"="+key)
+	runs, err := r.API.SelectPipelineRuns(ctx, namespace, crds.LabelReuse+"="+key)
 	if err != nil && !errors.As(err, new(*call.UnreadableError)) {
 		return nil, fmt.Errorf("list the PipelineRuns with the same reuse key: %w", err)
 	}
@@ -90,11 +87,11 @@ func (r loader) latestWithKey(ctx context.Context, namespace, key string) (lates
 
 // continueFrom records in reuse what the run takes from source.
 func (r loader) continueFrom(ctx context.Context, q *query, source *crds.PipelineRun, reuse *answer) (problem string, _ error) {
-	if err := rerun.Check(source); err != nil {
+	if err := rerunplan.Check(source); err != nil {
 		return err.Error(), nil //nolint:nilerr // the run executes every task instead
 	}
 	// readInputs has compared the remote definitions. The source's references may name a git Secret that has expired.
-	d, problem, err := r.decide(ctx, source, func(string, crds.ResolverRef) (string, error) { return rerun.Unchecked, nil })
+	d, problem, err := r.decide(ctx, source, func(string, crds.ResolverRef) (string, error) { return rerunplan.Unchecked, nil })
 	plan := d.plan
 	switch {
 	case problem != "" || err != nil:

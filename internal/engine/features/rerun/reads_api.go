@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/objectstate"
 	"millrace/internal/origin"
 	"millrace/internal/rerunplan"
@@ -25,19 +25,19 @@ import (
 // This file records in crds.StatusReads what a child run reads. The status write that precedes its pod or its children stores the record.
 
 // newReads is the note of a reconcile that may create a child's pod. It holds the versions that the reconcile has read.
-type newReads struct{ rerun.Reads }
+type newReads struct{ rerunplan.Reads }
 
 func expectReads(_ context.Context, p *taskrun.Pass) error {
-	if !p.DryRun && p.API.Core != nil && origin.Parent(crds.KindTaskRun, p.Run) != nil {
+	if !p.DryRun && origin.Parent(crds.KindTaskRun, p.Run) != nil {
 		p.Notes.Put(&newReads{})
 	}
 	return nil
 }
 
 // readsOf returns what a run has read so far. An object keeps its first version, so that a change between two attempts counts too.
-func readsOf(pl *plan.Planner, note *newReads) rerun.Reads {
-	stored, _ := rerun.StoredReads(pl.Run.Status.Annotations)
-	observed := rerun.Reads{}
+func readsOf(pl *taskplanner.Planner, note *newReads) rerunplan.Reads {
+	stored, _ := rerunplan.StoredReads(pl.Run.Status.Annotations)
+	observed := rerunplan.Reads{}
 	if pl.Task != nil {
 		addDefinition(observed, crds.KindTask, pl.Task, pl.TaskLookup)
 	}
@@ -51,16 +51,16 @@ func readsOf(pl *plan.Planner, note *newReads) rerun.Reads {
 		logins = append(logins, c.Flags...)
 	}
 	if pl.Config.Pod.DisableCredentials {
-		observed[rerun.LoginsOf(pl.Run)] = rerun.Unchecked
+		observed[rerunplan.LoginsOf(pl.Run)] = rerunplan.Unchecked
 	} else if len(logins) > 0 {
-		observed[rerun.LoginsOf(pl.Run)] = objectstate.LoginsDigest(logins)
+		observed[rerunplan.LoginsOf(pl.Run)] = objectstate.LoginsDigest(logins)
 	}
-	return pure.Merged(pure.Merged(observed, note.Reads), stored)
+	return collect.Merged(collect.Merged(observed, note.Reads), stored)
 }
 
-func addDefinition(reads rerun.Reads, kind string, definition metav1.Object, lookup resolution.Outcome) {
+func addDefinition(reads rerunplan.Reads, kind string, definition metav1.Object, lookup resolution.Outcome) {
 	if doc := lookup.Document; doc != nil {
-		reads[kind+"/"+rerun.RemoteName(doc.Ref)] = objectstate.DocumentDigest(doc.Raw)
+		reads[kind+"/"+rerunplan.RemoteName(doc.Ref)] = objectstate.DocumentDigest(doc.Raw)
 	} else {
 		reads[kind+"/"+definition.GetName()] = objectstate.DefinitionDigest(definition)
 	}
@@ -69,28 +69,28 @@ func addDefinition(reads rerun.Reads, kind string, definition metav1.Object, loo
 // recordNestedPipeline stores which version of its Pipeline a nested run executes.
 func recordNestedPipeline(p *planner.Planner, started *crds.PipelineRun) {
 	if p.Pipeline != nil && runinfo.IsNested(p.Run) && runinfo.PipelineRef(p.Run) != nil {
-		reads := rerun.Reads{}
+		reads := rerunplan.Reads{}
 		addDefinition(reads, crds.KindPipeline, p.Pipeline, p.Lookup)
-		started.Status.Annotations = pure.Merged(started.Status.Annotations, reads.Record())
+		started.Status.Annotations = collect.Merged(started.Status.Annotations, reads.Record())
 	}
 }
 
-func recordReads(pl *plan.Planner, s *crds.TaskRunStatus) (plan.Plan, bool) {
+func recordReads(pl *taskplanner.Planner, s *crds.TaskRunStatus) (taskplanner.Plan, bool) {
 	if note := notes.Get[*newReads](pl.Notes); note != nil {
 		if reads := readsOf(pl, note); len(reads) > 0 {
-			s.Annotations = pure.Merged(s.Annotations, reads.Record())
+			s.Annotations = collect.Merged(s.Annotations, reads.Record())
 		}
 	}
-	return plan.Plan{}, false
+	return taskplanner.Plan{}, false
 }
 
 // readBeforePod replaces a plan that would create a pod whose ConfigMaps and Secrets are not all recorded.
-func readBeforePod(pl *plan.Planner, p plan.Plan) plan.Plan {
+func readBeforePod(pl *taskplanner.Planner, p taskplanner.Plan) taskplanner.Plan {
 	note := notes.Get[*newReads](pl.Notes)
 	if note == nil || pl.Built == nil {
 		return p
 	}
-	objects := rerun.ObjectsOf(pl.Run, &pl.Built.Pod.Spec)
+	objects := rerunplan.ObjectsOf(pl.Run, &pl.Built.Pod.Spec)
 	if len(objects) > 0 {
 		known := readsOf(pl, note)
 		objects = slices.DeleteFunc(objects, func(object string) bool { _, ok := known[object]; return ok })
@@ -99,30 +99,30 @@ func readBeforePod(pl *plan.Planner, p plan.Plan) plan.Plan {
 		return p
 	}
 	pl.Built = nil
-	return plan.Plan{Why: "a rerun must know what the pod reads", Actions: []plan.Action{readVersions(objects)}}
+	return taskplanner.Plan{Why: "a rerun must know what the pod reads", Actions: []taskplanner.Action{readVersions(objects)}}
 }
 
-// readVersions reads objects by their keys in rerun.Reads.
+// readVersions reads objects by their keys in rerunplan.Reads.
 type readVersions []string
 
 func (a readVersions) String() string { return "read " + strings.Join(a, ", ") }
 
 func (a readVersions) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, err error) {
-	read := rerun.Reads{}
+	read := rerunplan.Reads{}
 	for _, object := range a {
 		kind, name, _ := strings.Cut(object, "/")
-		if read[object], err = readVersion(ctx, p.API.Core, p.Run.Namespace, kind, name); err != nil {
+		if read[object], err = readVersion(ctx, p.API.Core(), p.Run.Namespace, kind, name); err != nil {
 			return false, err
 		}
 	}
-	p.Notes.Put(&newReads{pure.Merged(notes.Get[*newReads](p.Notes).Reads, read)})
+	p.Notes.Put(&newReads{collect.Merged(notes.Get[*newReads](p.Notes).Reads, read)})
 	return true, nil
 }
 
 func readVersion(ctx context.Context, client rest.Interface, namespace, kind, name string) (string, error) {
 	state, err := objectstate.Read(ctx, client, namespace, kind, name)
 	if apierrors.IsForbidden(err) {
-		return rerun.Unreadable, nil
+		return rerunplan.Unreadable, nil
 	}
 	return state.Digest, err
 }

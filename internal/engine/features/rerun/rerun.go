@@ -1,6 +1,6 @@
-// Package reuse lets a PipelineRun take the successful tasks of an earlier one. A rerun names that run, and a run with a
-// reuse key finds it. Package rerun decides which tasks are reused.
-package reuse
+// Package rerun lets a PipelineRun reuse the successful tasks of an earlier one. A rerun names that run, and a run with a
+// reuse key finds it. The rules for which tasks can be reused are in package rerunplan, because the CLI applies them too.
+package rerun
 
 import (
 	"millrace/crds"
@@ -9,7 +9,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 )
 
@@ -30,10 +30,10 @@ func Keys(filesAreGone FilesAreGone) pipelinerun.Feature {
 	return pipelinerun.Feature{Plan: planner.Feature{Prepare: storeAnswer, Start: start}}
 }
 
-// TaskRuns attaches the feature to the TaskRun reconciler, which records the evidence for rerun.Verify.
+// TaskRuns attaches the feature to the TaskRun reconciler, which records the evidence for rerunplan.Verify.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
-		Plan: plan.Feature{Start: recordReads, Revise: readBeforePod, End: recordWrites}, Pod: pod.Feature{Add: askForWrites},
+		Plan: taskplanner.Feature{Start: recordReads, Revise: readBeforePod, End: recordWrites}, Pod: pod.Feature{Add: askForWrites},
 		ObservePodInputs: expectReads, BeforePodStarts: markForeignClaims,
 	}
 }

@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"context"
@@ -31,13 +31,13 @@ type loader struct{ *pipelinerun.Pass }
 func observeRerun(ctx context.Context, p *pipelinerun.Pass) (loaded bool, err error) {
 	r, s := loader{p}, &snapshot{Annotations: map[string]string{}}
 	switch {
-	case !rerun.Requested(p.Run):
+	case !rerunplan.Requested(p.Run):
 		return false, nil
-	case rerun.IsRerun(p.Run):
+	case rerunplan.IsRerun(p.Run):
 		return true, r.loadSourcePipeline(ctx)
 	}
 	p.Notes.Put(s)
-	if rerun.NeedsRequester(p.Run) {
+	if rerunplan.NeedsRequester(p.Run) {
 		s.CopyOf, err = r.findDashboardOriginal(ctx, p.Run)
 		if s.CopyOf == "" && err == nil {
 			s.CopyOf, err = r.findForeignSource(ctx)
@@ -59,7 +59,7 @@ func observeRerun(ctx context.Context, p *pipelinerun.Pass) (loaded bool, err er
 // findDashboardOriginal returns the name of the run that the Tekton Dashboard copied to create run,
 // if both have the same rerun-of annotation. Otherwise it returns "".
 func (r loader) findDashboardOriginal(ctx context.Context, run *crds.PipelineRun) (string, error) {
-	name := run.Labels[rerun.LabelDashboardRerunOf]
+	name := run.Labels[crds.LabelDashboardRerunOf]
 	if len(utilvalidation.IsDNS1123Subdomain(name)) > 0 {
 		return "", nil
 	}
@@ -102,7 +102,7 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 		return problem, err
 	}
 	r.SetDefaultResolver(source)
-	if name := rerun.DifferingField(run.Spec, source.Spec); name != "" {
+	if name := rerunplan.DifferingField(run.Spec, source.Spec); name != "" {
 		return "spec." + name + " differs; copy it unchanged", nil
 	}
 	own, earlier := r.Origin(), origin.Of(source, source.Status.Annotations)
@@ -120,11 +120,11 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 		return problem, err
 	}
 	maps.Copy(s.Annotations, own.Continuing(earlier).Record())
-	if d.Obstacle != "" { // the rerun becomes an ordinary run; see rerun.Requested
+	if d.Obstacle != "" { // the rerun becomes an ordinary run; see rerunplan.Requested
 		s.Annotations[crds.StatusNotReused] = fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, d.Obstacle)
 		return "", nil
 	}
-	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" && r.API.Pins != nil {
+	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" {
 		if doc, ok, err := r.ResolutionScope().ReadPin(ctx, source.UID, crds.KindPipeline, ref.ResolverRef); err != nil {
 			return "", err
 		} else if ok {
@@ -146,13 +146,11 @@ func (r loader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source
 	source, err = r.API.GetPipelineRun(ctx, r.Named(run.Annotations[crds.AnnotationRerunOf]))
 	switch {
 	case apierrors.IsNotFound(err), err == nil && source.DeletionTimestamp != nil:
-		return nil, "it does not exist in this namespace or is being deleted" + rerun.RerunAll, nil
+		return nil, "it does not exist in this namespace or is being deleted" + rerunplan.RerunAll, nil
 	case err != nil:
 		return nil, "", fmt.Errorf("get the PipelineRun that is being rerun: %w", err)
-	case r.API.Objects == nil || r.API.Reuse == nil:
-		return nil, "this controller has no ReuseClient or ObjectClient" + rerun.RerunAll, nil
 	}
-	if err := rerun.Check(source); err != nil {
+	if err := rerunplan.Check(source); err != nil {
 		return nil, err.Error(), nil //nolint:nilerr // this problem fails the rerun; it is not a reconcile error
 	}
 	return source, "", nil
@@ -161,7 +159,7 @@ func (r loader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source
 // loadSourcePipeline loads the pipeline that a rerun copied from its source run. The copy has no
 // signature, so the original Pipeline is also loaded and verified with the current policies.
 func (r loader) loadSourcePipeline(ctx context.Context) error {
-	var copied rerun.SourcePipeline
+	var copied rerunplan.SourcePipeline
 	if err := json.Unmarshal([]byte(r.Run.Status.Annotations[crds.StatusSourcePipeline]), &copied); err != nil {
 		r.Lookup.Err = fmt.Errorf("status.annotations[%s] was modified: %w; create the rerun again", crds.StatusSourcePipeline, err)
 		return nil
@@ -193,7 +191,7 @@ func sameDigest(a, b *crds.RefSource) bool {
 // verifyCopiedPipeline is used when the original remote Pipeline has changed or is gone. It
 // verifies the rerun's copy as an unsigned document, which passes only if no policy requires a
 // signature.
-func (r loader) verifyCopiedPipeline(ctx context.Context, copied rerun.SourcePipeline) (err error) {
+func (r loader) verifyCopiedPipeline(ctx context.Context, copied rerunplan.SourcePipeline) (err error) {
 	source := copied.RefSource
 	if source == nil { // the source run recorded no provenance
 		source = r.Lookup.Source
@@ -213,7 +211,7 @@ func (r loader) verifyCopiedPipeline(ctx context.Context, copied rerun.SourcePip
 	r.Lookup.Verdict, err = verify(ctx, resolution.Document{Namespace: r.Run.Namespace, Kind: crds.KindPipeline, Raw: raw, Source: source})
 	if r.Lookup.Rejected != nil {
 		r.Lookup.Rejected = fmt.Errorf("cannot verify the original run's Pipeline because that version is no longer available%s: %w",
-			rerun.RerunAll, r.Lookup.Rejected)
+			rerunplan.RerunAll, r.Lookup.Rejected)
 	}
 	return err
 }
@@ -243,5 +241,5 @@ func takeOver(ctx context.Context, p *pipelinerun.Pass, claim *metav1.PartialObj
 		owner.Controller = nil
 		metadata["ownerReferences"] = append(slices.Clip(owners), owner)
 	}
-	return p.API.Objects.PatchObject(ctx, claim, metadata)
+	return p.API.PatchObject(ctx, claim, metadata)
 }

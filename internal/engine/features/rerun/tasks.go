@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -20,12 +21,12 @@ import (
 	"millrace/internal/rerunplan"
 )
 
-// loadRerun reads from a run's status which children of the earlier run are reused. The DAG's note is that rerun.Plan.
+// loadRerun reads from a run's status which children of the earlier run are reused. The DAG's note is that rerunplan.Plan.
 func loadRerun(d *dag.DAG) *failure.Failure {
-	if !rerun.IsRerun(d.Scope.Run) {
+	if !rerunplan.IsRerun(d.Scope.Run) {
 		return nil
 	}
-	stored, err := rerun.Stored(d.Scope.Run)
+	stored, err := rerunplan.Stored(d.Scope.Run)
 	if err != nil {
 		return failure.Invalid("%v; create the rerun again", err)
 	}
@@ -34,7 +35,7 @@ func loadRerun(d *dag.DAG) *failure.Failure {
 	return nil
 }
 
-func resultsOf(stored rerun.Plan) map[string][][]crds.TaskRunResult {
+func resultsOf(stored rerunplan.Plan) map[string][][]crds.TaskRunResult {
 	results := map[string][][]crds.TaskRunResult{}
 	for task, reused := range stored.Reused {
 		for _, child := range reused {
@@ -56,10 +57,10 @@ func supplyChildren(d *dag.DAG, t *dag.Task) *failure.Failure {
 		return f
 	}
 	var matched []*dag.Child
-	unmatched := slices.Clone(notes.Get[rerun.Plan](d.Notes).Reused[t.Name])
+	unmatched := slices.Clone(notes.Get[rerunplan.Plan](d.Notes).Reused[t.Name])
 	for i, combination := range combinations {
-		values := rerun.MatrixValues(t.Matrix, combination)
-		j := slices.IndexFunc(unmatched, func(old rerun.Child) bool { return maps.Equal(old.Matrix, values) })
+		values := rerunplan.MatrixValues(t.Matrix, combination)
+		j := slices.IndexFunc(unmatched, func(old rerunplan.Child) bool { return maps.Equal(old.Matrix, values) })
 		if j < 0 {
 			continue
 		}
@@ -96,7 +97,7 @@ func report(b *runstatus.Builder, r *runstatus.Report) {
 	if b.DAG == nil {
 		return
 	}
-	stored := notes.Get[rerun.Plan](b.DAG.Notes)
+	stored := notes.Get[rerunplan.Plan](b.DAG.Notes)
 	var withheld []crds.PipelineRunResult
 	if r.Final && len(stored.Reused) > 0 {
 		withheld = withholdResults(b, &r.Status)
@@ -109,7 +110,7 @@ func report(b *runstatus.Builder, r *runstatus.Report) {
 
 // withholdResults moves each result that names an artifact and depends on reused tasks to a status annotation.
 func withholdResults(b *runstatus.Builder, final *crds.PipelineRunStatus) (withheld []crds.PipelineRunResult) {
-	if !rerun.ChainsWatches(b.Run) {
+	if !rerunplan.ChainsWatches(b.Run) {
 		return nil
 	}
 	affected, tainted := affectedByReuse(b.DAG), map[string]bool{}
@@ -119,7 +120,7 @@ func withholdResults(b *runstatus.Builder, final *crds.PipelineRunStatus) (withh
 	}
 	var kept []crds.PipelineRunResult
 	for _, result := range final.Results {
-		if tainted[result.Name] && rerun.IsSubject(result.Name) {
+		if tainted[result.Name] && rerunplan.IsSubject(result.Name) {
 			withheld = append(withheld, result)
 		} else {
 			kept = append(kept, result)
@@ -137,18 +138,18 @@ func withholdResults(b *runstatus.Builder, final *crds.PipelineRunStatus) (withh
 
 // describeReuse returns text for a rerun's condition. It lists the reused tasks, the successful tasks that ran again,
 // and the results left out of status.results.
-func describeReuse(b *runstatus.Builder, stored rerun.Plan, withheld []crds.PipelineRunResult) (message string) {
+func describeReuse(b *runstatus.Builder, stored rerunplan.Plan, withheld []crds.PipelineRunResult) (message string) {
 	if names := slices.Sorted(maps.Keys(stored.Reused)); len(names) > 0 {
 		for i, name := range names {
 			reused := stored.Reused[name]
-			if slices.ContainsFunc(reused, func(c rerun.Child) bool { return c.Failed }) {
+			if slices.ContainsFunc(reused, func(c rerunplan.Child) bool { return c.Failed }) {
 				names[i] += " (ignored failure)"
 			} else if t := b.DAG.Task(name); t != nil && t.Matrix != nil {
 				names[i] += fmt.Sprintf(" (%d of its combinations)", len(reused))
 			}
 		}
 		source := cmp.Or(b.Run.Status.Annotations[crds.StatusContinues], b.Run.Annotations[crds.AnnotationRerunOf])
-		message += fmt.Sprintf("; reused from PipelineRun %q: %s", source, rerun.List(names))
+		message += fmt.Sprintf("; reused from PipelineRun %q: %s", source, collect.List(names))
 	}
 	if why := b.Run.Status.Annotations[crds.StatusNotReused]; why != "" {
 		message += "; reused nothing: " + why
@@ -158,7 +159,7 @@ func describeReuse(b *runstatus.Builder, stored rerun.Plan, withheld []crds.Pipe
 		repeats = append(repeats, fmt.Sprintf("%s (%s)", step.Task, step.Reason))
 	}
 	if len(repeats) > 0 {
-		message += "; repeated after success: " + rerun.List(repeats)
+		message += "; repeated after success: " + collect.List(repeats)
 	}
 	if len(withheld) > 0 {
 		names := make([]string, len(withheld))
@@ -166,7 +167,7 @@ func describeReuse(b *runstatus.Builder, stored rerun.Plan, withheld []crds.Pipe
 			names[i] = r.Name
 		}
 		message += "; results moved to status.annotations[" + crds.StatusWithheld + "] because their provenance would lack the reused tasks: " +
-			rerun.List(names)
+			collect.List(names)
 	}
 	return message
 }
@@ -174,13 +175,13 @@ func describeReuse(b *runstatus.Builder, stored rerun.Plan, withheld []crds.Pipe
 // withReusedTasks returns status.SkippedTasks plus the tasks that a rerun reused entirely. Otherwise the Tekton
 // Dashboard would show those tasks as pending, because they have no TaskRun. Call it only when the run completes.
 // Before that, the planner would treat them as really skipped, and skip the tasks that use their results.
-func withReusedTasks(b *runstatus.Builder, stored rerun.Plan, status crds.PipelineRunStatus) []crds.SkippedTask {
+func withReusedTasks(b *runstatus.Builder, stored rerunplan.Plan, status crds.PipelineRunStatus) []crds.SkippedTask {
 	skipped := slices.Clip(status.SkippedTasks)
 	for _, t := range b.DAG.Tasks {
 		reused := stored.Reused[t.Name]
 		if len(reused) > 0 && t.Recorded && t.State != dag.Skipped &&
 			!slices.ContainsFunc(status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.PipelineTaskName == t.Name }) {
-			skipped = append(skipped, crds.SkippedTask{Name: t.Name, Reason: rerun.ReuseReason(reused)})
+			skipped = append(skipped, crds.SkippedTask{Name: t.Name, Reason: rerunplan.ReuseReason(reused)})
 		}
 	}
 	return skipped

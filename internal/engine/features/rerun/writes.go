@@ -1,4 +1,4 @@
-package reuse
+package rerun
 
 import (
 	"maps"
@@ -60,20 +60,20 @@ func canWrite(containers []corev1.Container, volume string) bool {
 }
 
 // recordWrites replaces the report of the previous attempt.
-func recordWrites(pl *plan.Planner, out *plan.Outcome) {
+func recordWrites(pl *planner.Planner, out *planner.Outcome) {
 	var lines []string
 	switch {
 	case ranNoCommand(pl, out.Status):
 		for _, b := range pl.Run.Spec.Workspaces {
 			if claim := b.PersistentVolumeClaim; claim != nil && isPipelineClaim(pl.Run, claim.ClaimName) {
-				lines = append(lines, claim.ClaimName+" "+rerun.Unchanged)
+				lines = append(lines, claim.ClaimName+" "+rerunplan.Unchanged)
 			}
 		}
 	case pl.OwnsPod():
 		lines = writesOf(pl.Pod, writableClaims(pl.Run, pl.Pod.Spec.Volumes))
 	}
 	if len(lines) > 0 {
-		out.Status.Annotations = pure.Merged(out.Status.Annotations, map[string]string{crds.StatusWrites: strings.Join(lines, "\n")})
+		out.Status.Annotations = collect.Merged(out.Status.Annotations, map[string]string{crds.StatusWrites: strings.Join(lines, "\n")})
 	} else if _, ofEarlierAttempt := out.Status.Annotations[crds.StatusWrites]; ofEarlierAttempt {
 		out.Status.Annotations = maps.Clone(out.Status.Annotations)
 		delete(out.Status.Annotations, crds.StatusWrites)
@@ -81,7 +81,7 @@ func recordWrites(pl *plan.Planner, out *plan.Outcome) {
 }
 
 // ranNoCommand reports whether the attempt had no pod, or one that is stuck before its first step, as after a failed image pull.
-func ranNoCommand(pl *plan.Planner, s crds.TaskRunStatus) bool {
+func ranNoCommand(pl *planner.Planner, s crds.TaskRunStatus) bool {
 	switch {
 	case pl.AttemptStarted():
 		return false
@@ -105,9 +105,9 @@ func writesOf(p *corev1.Pod, claims map[string]string) (lines []string) {
 			switch claim := claims[m.Name]; {
 			case claim == "" || m.ReadOnly || c.Name == last.Name || c.Name == layout.ResultsSidecarName:
 			case strings.HasPrefix(c.Name, layout.SidecarPrefix):
-				lines = pod.AppendNew(lines, claim+" "+rerun.Unknown+" a sidecar can write to it")
+				lines = pod.AppendNew(lines, claim+" "+rerunplan.Unknown+" a sidecar can write to it")
 			case layout.IsStep(c.Name) && (m.SubPathExpr != "" || !slices.Equal(mountsBelow(c, m.MountPath), mountsBelow(last, m.MountPath))):
-				lines = pod.AppendNew(lines, claim+" "+rerun.Unknown+" the last step checks it, and does not mount it like "+c.Name)
+				lines = pod.AppendNew(lines, claim+" "+rerunplan.Unknown+" the last step checks it, and does not mount it like "+c.Name)
 			}
 		}
 	}

@@ -12,12 +12,12 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
 	taskfailure "millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{Plan: plan.Feature{Override: failTaskRun}, Observe: observeTaskRun}
+	return taskrun.Feature{Plan: taskplanner.Feature{Override: failTaskRun}, Observe: observeTaskRun}
 }
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
@@ -25,9 +25,9 @@ func PipelineRuns() pipelinerun.Feature {
 	return pipelinerun.Feature{Plan: planner.Feature{Override: failPipelineRun}, Observe: observePipelineRun}
 }
 
-func failTaskRun(pl *plan.Planner) (plan.Plan, bool) {
+func failTaskRun(pl *taskplanner.Planner) (taskplanner.Plan, bool) {
 	if !mustFailTaskRun(pl.Run) {
-		return plan.Plan{}, false
+		return taskplanner.Plan{}, false
 	}
 	return pl.FailWithoutRetry(taskfailure.Newf(crds.ReasonRestored, "%s", velero.Message(pl.Run))), true
 }

@@ -44,7 +44,7 @@ func observeTektonObjects(ctx context.Context, p *pipelinerun.Pass) (held bool, 
 	run := p.Run
 	// Only Tekton creates a child before it stores the pipeline. A stale cache can look the same, so this is checked only beside Tekton.
 	mayBeTektons := legacy.IsUnsubstituted(run) || run.Status.PipelineSpec == nil && len(p.Children) > 0 && run.Labels[crds.LabelEngine] != ""
-	if !mayBeTektons || p.API.Objects == nil || run.IsDone() || bool(notes.Get[noTektonObjects](p.Kept)) {
+	if !mayBeTektons || run.IsDone() || bool(notes.Get[noTektonObjects](p.Kept)) {
 		return false, nil
 	}
 	var flags map[string]any

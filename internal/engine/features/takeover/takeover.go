@@ -14,13 +14,13 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/planner"
+	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
-	return taskrun.Feature{Plan: plan.Feature{Override: overrideTaskRun}, ObservePodInputs: detectTektonPVCs}
+	return taskrun.Feature{Plan: taskplanner.Feature{Override: overrideTaskRun}, ObservePodInputs: detectTektonPVCs}
 }
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
@@ -30,12 +30,13 @@ func PipelineRuns() pipelinerun.Feature {
 
 const whyUnsigned = "Tekton Chains must not sign the run"
 
-func overrideTaskRun(pl *plan.Planner) (plan.Plan, bool) {
+func overrideTaskRun(pl *taskplanner.Planner) (taskplanner.Plan, bool) {
 	if annotations := beside.SigningAnnotations(pl.Run); annotations != nil {
-		return plan.Plan{Why: whyUnsigned, Actions: []plan.Action{plan.PatchMetadata{Annotations: annotations}}, Requeue: time.Millisecond}, true
+		patch := taskplanner.PatchMetadata{Annotations: annotations}
+		return taskplanner.Plan{Why: whyUnsigned, Actions: []taskplanner.Action{patch}, Requeue: time.Millisecond}, true
 	}
-	if pl.State == plan.Cancelled {
-		return plan.Plan{}, false
+	if pl.State == taskplanner.Cancelled {
+		return taskplanner.Plan{}, false
 	}
 	return convertStatus(pl)
 }
@@ -47,23 +48,23 @@ func lastWrittenByTekton(run *crds.TaskRun) bool {
 }
 
 // convertStatus converts a status that Tekton wrote. It returns false if there is nothing to convert.
-func convertStatus(pl *plan.Planner) (plan.Plan, bool) {
+func convertStatus(pl *taskplanner.Planner) (taskplanner.Plan, bool) {
 	next := pl.Run.Status
 	switch {
 	case lastWrittenByTekton(pl.Run) && next.Annotations[crds.StatusTakenOver] == "":
-		next.Annotations = pure.Merged(next.Annotations, map[string]string{crds.StatusTakenOver: crds.EngineTekton})
+		next.Annotations = collect.Merged(next.Annotations, map[string]string{crds.StatusTakenOver: crds.EngineTekton})
 		if next.PodName == "" && len(next.RetriesStatus) > 0 { // Tekton keeps the failed attempt's containers until the next pod exists
 			if status.StepsStarted(next.Steps) {
-				next.Annotations = plan.AnnotationsWithPVCsInUse(pl.Run, next.Annotations, pl.Config.Task.Workspaces)
+				next.Annotations = taskplanner.AnnotationsWithPVCsInUse(pl.Run, next.Annotations, pl.Config.Task.Workspaces)
 			}
-			next.Steps, next.Sidecars, next.Artifacts = plan.StepStatesForRetry(next.Steps), nil, nil
+			next.Steps, next.Sidecars, next.Artifacts = taskplanner.StepStatesForRetry(next.Steps), nil, nil
 		}
 	case next.Annotations[crds.StatusTakenOver] != crds.EngineTekton, !resolvesAgain(pl):
-		return plan.Plan{}, false
+		return taskplanner.Plan{}, false
 	case pl.MayHaveUncachedPod():
-		return plan.Plan{Why: "Tekton may have created a pod", FindPod: true}, true
+		return taskplanner.Plan{Why: "Tekton may have created a pod", FindPod: true}, true
 	default:
-		next.TaskSpec, next.Annotations = nil, pure.Merged(next.Annotations, map[string]string{crds.StatusTakenOver: crds.EngineMillrace})
+		next.TaskSpec, next.Annotations = nil, collect.Merged(next.Annotations, map[string]string{crds.StatusTakenOver: crds.EngineMillrace})
 	}
 	p := pl.PatchStatus("Tekton started the run", next)
 	p.Requeue = time.Millisecond
@@ -72,12 +73,12 @@ func convertStatus(pl *plan.Planner) (plan.Plan, bool) {
 
 // resolvesAgain reports whether the task that Tekton stored must be replaced now. That task is complete and substituted only if Tekton
 // has also recorded a pod, which it does after creating the pod. Tekton substitutes an embedded task again for each attempt.
-func resolvesAgain(pl *plan.Planner) bool {
+func resolvesAgain(pl *taskplanner.Planner) bool {
 	recordedPod := pl.Run.Status.PodName != ""
 	for _, attempt := range pl.Run.Status.RetriesStatus {
 		recordedPod = recordedPod || attempt.PodName != ""
 	}
-	return !recordedPod || pl.Run.Spec.TaskSpec != nil && pl.Pod == nil && !pl.AttemptStarted() && !plan.HoldsFailedAttempt(pl.Run)
+	return !recordedPod || pl.Run.Spec.TaskSpec != nil && pl.Pod == nil && !pl.AttemptStarted() && !taskplanner.HoldsFailedAttempt(pl.Run)
 }
 
 // tektonObjects holds the status annotations that name the PVCs and affinity assistants of a run that Tekton started.

@@ -20,15 +20,15 @@ import (
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
-func TaskRuns() taskrun.Feature { return taskrun.Feature{Plan: plan.Feature{End: record}} }
+func TaskRuns() taskrun.Feature { return taskrun.Feature{Plan: planner.Feature{End: record}} }
 
-func record(pl *plan.Planner, out *plan.Outcome) {
+func record(pl *planner.Planner, out *planner.Outcome) {
 	var steps []stepusage.Step
 	if pl.OwnsPod() && out.Status.TaskSpec != nil {
 		steps = measuredSteps(pl.Pod, out.Status.TaskSpec)
 	}
 	if len(steps) > 0 {
-		out.Status.Annotations = pure.Merged(out.Status.Annotations, map[string]string{crds.StatusStepUsage: string(pod.EncodeJSON(steps))})
+		out.Status.Annotations = collect.Merged(out.Status.Annotations, map[string]string{crds.StatusStepUsage: string(pod.EncodeJSON(steps))})
 	} else if _, ofEarlierAttempt := out.Status.Annotations[crds.StatusStepUsage]; ofEarlierAttempt {
 		out.Status.Annotations = maps.Clone(out.Status.Annotations)
 		delete(out.Status.Annotations, crds.StatusStepUsage)

@@ -16,7 +16,7 @@ import (
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/childname"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
@@ -95,8 +95,8 @@ func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 	if errs := validation.RunningPipelineRun(&run, c.options.Rules); len(errs) > 0 {
 		return failure.Invalid("PipelineRun %s can't be Run: %s", runinfo.Key(c.run), failure.Summarize(errs))
 	}
-	if n := len(runinfo.PipelineName(c.run)); n > pure.MaxName {
-		return failure.Invalid("the Pipeline name has %d characters but must fit in a label; shorten it to %d", n, pure.MaxName)
+	if n := len(runinfo.PipelineName(c.run)); n > childname.MaxLength {
+		return failure.Invalid("the Pipeline name has %d characters but must fit in a label; shorten it to %d", n, childname.MaxLength)
 	}
 	return nil
 }

@@ -27,12 +27,8 @@ import (
 	"millrace/internal/origin"
 )
 
-// Labels and annotations that tkn, dashboards and Tekton's tests expect on a child run.
-const (
-	labelPipelineRunUID = "tekton.dev/pipelineRunUID"
-	labelMemberOf       = "tekton.dev/memberOf"
-	annotationOnError   = "pipeline.tekton.dev/pipeline-task-on-error"
-)
+// annotationOnError passes a pipeline task's onError to its child run, as in Tekton.
+const annotationOnError = "pipeline.tekton.dev/pipeline-task-on-error"
 
 // Config holds the settings that children depend on.
 type Config struct {
@@ -43,13 +39,17 @@ type Config struct {
 	Features       []Feature
 }
 
-// A Feature holds the hooks with which an optional feature changes the metadata of child runs. A hook may be nil.
+// A Feature holds the pure hooks with which an optional feature adds to child runs. A hook may be nil. The hooks are called
+// in this order for each child that is built, which includes the TaskRuns that prestart predicts.
 type Feature struct {
-	// Inherit changes the labels and annotations that a child has copied from its parent and its embedded task.
+	// Inherit is called after a child has copied the labels and annotations of its parent. It may change both maps.
 	Inherit func(labels, annotations map[string]string, parent *crds.PipelineRun)
-	// Annotate adds to the annotations of a child that binds these workspaces. An error fails the run.
+
+	// Annotate is called when the child's workspaces are bound. It may add to annotations. An error fails the run.
 	Annotate func(b *Builder, req Request, kind string, annotations map[string]string, workspaces []crds.WorkspacePipelineTaskBinding) error
-	// Finish adds to the metadata of a child whose spec is final.
+
+	// Finish is called when the child's spec is final. It may add to the child's metadata, but must not change spec,
+	// which points to a TaskRunSpec, a CustomRunSpec or a PipelineRunSpec.
 	Finish func(parent *crds.PipelineRun, req Request, child *metav1.ObjectMeta, spec any)
 }
 
@@ -247,12 +247,12 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	}
 	controls.Inherit(annotations, kind, run)
 	labels[crds.LabelPipeline] = cmp.Or(labels[crds.LabelPipeline], runinfo.PipelineName(run))
-	labels[runinfo.LabelPipelineRun] = run.Name
-	labels[labelPipelineRunUID] = string(run.UID)
-	labels[runinfo.LabelPipelineTask] = t.Name
-	labels[labelMemberOf] = "tasks"
+	labels[crds.LabelPipelineRun] = run.Name
+	labels[crds.LabelPipelineRunUID] = string(run.UID)
+	labels[crds.LabelPipelineTask] = t.Name
+	labels[crds.LabelMemberOf] = "tasks"
 	if t.Final {
-		labels[labelMemberOf] = "finally"
+		labels[crds.LabelMemberOf] = "finally"
 	}
 	if isTaskRun && req.IgnoreFailure {
 		annotations[annotationOnError] = string(crds.PipelineTaskContinue)

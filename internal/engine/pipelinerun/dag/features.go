@@ -6,11 +6,15 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 )
 
-// A Feature holds the hooks with which an optional feature gives tasks the children of an earlier run. A hook may be nil.
+// A Feature holds the pure hooks with which an optional feature gives tasks the children of an earlier run. A hook may be nil.
+// A Failure from either hook fails the run.
 type Feature struct {
-	// Load reads what the feature has stored in the run.
+	// Load is called each time that the planner loads the DAG, before any task is evaluated. It reads what the feature has
+	// stored in the run, and may set DAG.Earlier.
 	Load func(*DAG) *failure.Failure
-	// Supply is asked before a task in DAG.Earlier is evaluated, until it has called [DAG.Supply] with a child.
+
+	// Supply is called before a task in DAG.Earlier is evaluated, until it has called [DAG.Supply] with a child.
+	// The task creates only the children that Supply does not give it.
 	Supply func(*DAG, *Task) *failure.Failure
 }
 

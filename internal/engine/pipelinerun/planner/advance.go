@@ -12,7 +12,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/children"
@@ -21,6 +20,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/rejection"
+	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
 )
 
@@ -135,13 +135,13 @@ func (p *Planner) withStatusUpdate(plan Plan, blocked runstatus.Blocked, retry t
 	}
 	if status.CompletionTime == nil {
 		grace, _ := customTaskGraceLeft(p.Run, p.Now)
-		retry = pure.Soonest(retry, grace)
-		plan.Requeue = pure.Soonest(pure.Soonest(plan.Requeue, retry), runinfo.TimeoutsOf(p.Run, p.Config.DefaultTimeout).UntilNext(&status, p.Now))
+		retry = timing.Soonest(retry, grace)
+		plan.Requeue = timing.Soonest(timing.Soonest(plan.Requeue, retry), runinfo.TimeoutsOf(p.Run, p.Config.DefaultTimeout).UntilNext(&status, p.Now))
 	} else if kinds := p.childKindsToList(); len(kinds) > 0 && p.DAG.EndsEarly() {
 		return Plan{Why: "the run is stopping early and may have uncached children", Kinds: kinds}
 	}
 	plan.Why = runstatus.Summary(p.DAG)
-	plan.Actions = append(plan.Actions, p.WriteStatus("", status).Actions...)
+	plan.Actions = append(plan.Actions, p.PatchStatus("", status).Actions...)
 	return plan
 }
 
@@ -199,7 +199,7 @@ func (p *Planner) createPVCAndAssistantActions() (actions []Action) {
 	for _, claim := range children.Claims(p.Run) {
 		actions = append(actions, CreateClaim{claim})
 	}
-	if _, ok := children.AssistantFor(p.Run, ""); ok && p.Config.CanManageObjects {
+	if _, ok := children.AssistantFor(p.Run, ""); ok {
 		actions = append(actions, CreateAssistant{p.ChildBuilder.Assistant()})
 	}
 	return actions
@@ -265,5 +265,5 @@ func backoffSinceLastTransition(run *crds.PipelineRun, now time.Time) time.Durat
 	if c := run.Succeeded(); !c.LastTransitionTime.IsZero() {
 		since = c.LastTransitionTime.Time
 	}
-	return pure.Pause(now.Sub(since))
+	return timing.Pause(now.Sub(since))
 }

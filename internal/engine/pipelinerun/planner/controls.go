@@ -24,7 +24,7 @@ func (p *Planner) unstoredDecisions() map[string]string {
 // storeThenAdvance plans to write status annotations, followed by the actions that they lead to.
 func (p *Planner) storeThenAdvance(annotations map[string]string) Plan {
 	run := *p.Run
-	run.Status.Annotations = pure.Merged(run.Status.Annotations, annotations)
+	run.Status.Annotations = collect.Merged(run.Status.Annotations, annotations)
 	p.Run, p.Confirmed = &run, true // if the cached run is stale, the status write fails with a conflict
 	plan := p.advanceRun()
 	plan.Actions = p.afterStatusWrite(plan.Actions)
@@ -69,7 +69,7 @@ func siblingFailedMessage(failedTask string) string {
 func leavesChildrenRunning(o *Observation, reason crds.PipelineRunReason) bool {
 	switch reason {
 	case crds.PipelineRunReasonCELEvaluationFailed, crds.PipelineRunReasonCreateRunFailed, crds.PipelineRunReasonFailedValidation:
-		return o.Unreadable == nil && !controls.Of(o.Run).FailFast
+		return o.DecodeErr == nil && !controls.Of(o.Run).FailFast
 	default:
 		return false
 	}

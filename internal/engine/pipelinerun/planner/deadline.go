@@ -63,7 +63,7 @@ type ReadProgress struct {
 }
 
 func (r ReadProgress) String() string {
-	return "read the progress of " + strings.Join(pure.Map(r.Children, func(c *dag.Child) string { return c.Name }), ", ")
+	return "read the progress of " + strings.Join(collect.Map(r.Children, func(c *dag.Child) string { return c.Name }), ", ")
 }
 
 // applyDeadlines marks the tasks whose steps finished too late. If ok is false, the caller must return the plan.
@@ -96,7 +96,7 @@ func (p *Planner) applyDeadlines() (_ Plan, ok bool) {
 		}
 	}
 	if len(lookup.Children) > 0 {
-		return LookUp("a deadline has passed", lookup), false
+		return Plan{Why: "a deadline has passed", Lookup: lookup}, false
 	}
 	if wait := p.waitForOutcomes(running); wait > 0 {
 		return Plan{Why: "a deadline has passed, but steps may have finished before it", Requeue: wait}, false

@@ -9,26 +9,41 @@ import (
 	"millrace/internal/engine/pipelinerun/scope"
 )
 
-// A Feature holds the planning hooks of an optional feature. A hook may be nil. The planner asks the features in the order
-// of their list. If a hook returns a Plan and true, that plan replaces Tekton's, and no later feature is asked.
+// A Feature holds the planning hooks of an optional feature. A hook may be nil. The planner calls the features in the order
+// of their list. One reconcile may plan several times, so a hook must be pure: it does no I/O, and copies a map or slice
+// of the Observation before it changes one.
+//
+// If a hook returns a Plan and true, that plan replaces Tekton's, and that hook of the later features is not called.
 type Feature struct {
-	// Hold keeps a run from starting. It is asked only while the run is Unresolved or Pending. Any request to stop a held run cancels it.
-	// The PipelineRun's event filter ignores most changes to its metadata, so a hold that waits for one must set Plan.Requeue.
+	// Hold is called only while the run is Unresolved or Pending. It returns a plan and true to keep the run from starting.
+	// Any request to stop a held run cancels it. The PipelineRun's event filter ignores most changes to its metadata,
+	// so a hold that waits for one must set Plan.Requeue.
 	Hold func(*Planner) (Plan, bool)
-	// Prepare adds to the first status of a run that may be about to start.
+
+	// Prepare is called when the Pipeline is loaded, before it is validated. It receives a copy of the run with its first
+	// status, and may add to that status. The status is written only if the run starts or fails. A Failure fails the run.
 	Prepare func(*Planner, *crds.PipelineRun) *failure.Failure
-	// Start is asked last before a valid run starts. s has the substituted pipeline, and written is the pipeline as its author wrote it.
+
+	// Start is called last before a valid run starts. s has the substituted pipeline, and written is the pipeline as its
+	// author wrote it. Start returns a plan and true to do something else first, such as a lookup.
 	Start func(p *Planner, s *scope.Scope, written *crds.PipelineSpec) (Plan, bool)
 
 	// The remaining hooks are for features that change the course of a run.
 
-	// Override is asked before anything else, unless the run is Done, Broken or Ignored.
+	// Override is called before Hold and Tekton's rules, unless the run is Done, Broken or Ignored. It returns a plan
+	// and true to decide the next step itself.
 	Override func(*Planner) (Plan, bool)
-	// BeforeTask adds notes for children.Feature.Annotate. If it adds any, the task waits for DAG.NeededResults.
+
+	// BeforeTask is called for each task that is ready, before its children are built. It may add notes, which the hooks of
+	// children.Feature get in their Request. If it adds any, the task waits for DAG.NeededResults. A Failure fails the run.
 	BeforeTask func(*dag.DAG, *dag.Task, *notes.Set) *failure.Failure
-	// Stop returns what a cancelled or timed-out run must wait for after it has cancelled its children, or "".
+
+	// Stop is called before a cancelled or timed-out run completes. It returns what the run must wait for, or "". The run then
+	// cancels its children, quotes that text in its condition, and stays incomplete. Later plans call Stop again.
 	Stop func(*Planner) string
-	// Revise changes the plan of a run that is Unresolved, Running or CancelledEarly.
+
+	// Revise is called last, for a run that is Unresolved, Running or CancelledEarly, unless Override or Hold has returned
+	// a plan. It receives the plan as the earlier features left it, and returns the plan to perform.
 	Revise func(*Planner, Plan) Plan
 }
 

@@ -27,10 +27,8 @@ type Plan struct {
 	Requeue time.Duration // reconcile again after this delay; zero waits for a watch event
 
 	Pipelines []types.NamespacedName // nested Pipelines to look up
-
-	// Plan is released as pipelinerun.Plan, so later lookups are unexported.
-	remote []RemoteRef
-	lookup Action
+	Remote    []RemoteRef            // remote Tasks and Pipelines to resolve
+	Lookup    Action                 // a ReadProgress, or a feature's own lookup
 }
 
 // A RemoteRef is a pipeline task's reference to a Task or Pipeline that a resolver fetches.
@@ -39,23 +37,14 @@ type RemoteRef struct {
 	Ref        crds.ResolverRef
 }
 
-// RemoteRefs returns the remote Task and Pipeline references that p asks to resolve.
-func RemoteRefs(p Plan) []RemoteRef { return p.remote }
-
-// LookUp returns a plan that only performs a ReadProgress, or a feature's own lookup.
-func LookUp(why string, lookup Action) Plan { return Plan{Why: why, lookup: lookup} }
-
-// FeatureLookup returns the argument of LookUp, or nil.
-func FeatureLookup(p Plan) Action { return p.lookup }
-
 // DefinitionLookups returns the part of p that reads Tasks and Pipelines.
 func DefinitionLookups(p Plan) Plan {
-	return Plan{Why: p.Why, Tasks: p.Tasks, Pipelines: p.Pipelines, remote: p.remote}
+	return Plan{Why: p.Why, Tasks: p.Tasks, Pipelines: p.Pipelines, Remote: p.Remote}
 }
 
 // HasLookups reports whether the planner needs more information to continue.
 func HasLookups(p Plan) bool {
-	return p.Confirm || p.lookup != nil || len(p.Tasks)+len(p.Pipelines)+len(p.remote)+len(p.Results)+len(p.Missing)+len(p.Kinds) > 0
+	return p.Confirm || p.Lookup != nil || len(p.Tasks)+len(p.Pipelines)+len(p.Remote)+len(p.Results)+len(p.Missing)+len(p.Kinds) > 0
 }
 
 func (p Plan) createsChild() bool {
@@ -90,7 +79,7 @@ func (p Plan) String() string {
 	for _, key := range p.Pipelines {
 		out.WriteString("\n  get Pipeline " + key.String())
 	}
-	for _, r := range p.remote {
+	for _, r := range p.Remote {
 		out.WriteString("\n  resolve the " + r.Kind + " of " + r.Task)
 	}
 	for _, name := range p.Results {
@@ -102,8 +91,8 @@ func (p Plan) String() string {
 	for _, kind := range p.Kinds {
 		out.WriteString("\n  list the run's " + kind + "s from the API server")
 	}
-	if p.lookup != nil {
-		out.WriteString("\n  " + p.lookup.String())
+	if p.Lookup != nil {
+		out.WriteString("\n  " + p.Lookup.String())
 	}
 	if p.Confirm {
 		out.WriteString("\n  get the run from the API server")

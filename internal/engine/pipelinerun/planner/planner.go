@@ -28,9 +28,9 @@ import (
 
 // An Observation is everything that one reconcile knows about a run.
 type Observation struct {
-	Run        *crds.PipelineRun // if Unreadable is set, Run has only metadata, conditions and child references
-	Unreadable error             // why Run could not be decoded
-	Unstorable error             // why the API server permanently rejected a write of Run
+	Run       *crds.PipelineRun // if DecodeErr is set, Run has only metadata, conditions and child references
+	DecodeErr error             // why Run could not be decoded
+	StoreErr  error             // why the API server permanently rejected a write of Run
 	// Confirmed is true if this process wrote Run or read it from the API server. A cached copy
 	// alone may be stale: a previous leader may have completed the run.
 	Confirmed bool
@@ -80,16 +80,14 @@ func (o *Observation) Origin() origin.Origin {
 
 // Config holds the settings that planning depends on; see pipelinerun.Config.
 type Config struct {
-	ManagedBy           []string
-	Namespace           string
-	DefaultTimeout      time.Duration // zero means no limit
-	MaxMatrix           int
-	Provenance          *crds.Provenance
-	OmitRefSource       bool
-	KeepDescriptions    bool
-	CanStoreDefinitions bool // resolved remote Tasks and Pipelines can be saved in ResolutionRequests
-	SharesDefinitions   bool // runs with the same definitions share those ResolutionRequests
-	CanManageObjects    bool // the reconciler has a client to create affinity assistants and to delete them and PVCs
+	ManagedBy         []string
+	Namespace         string
+	DefaultTimeout    time.Duration // zero means no limit
+	MaxMatrix         int
+	Provenance        *crds.Provenance
+	OmitRefSource     bool
+	KeepDescriptions  bool
+	SharesDefinitions bool // runs with the same definitions share the ResolutionRequests that store them
 
 	Check    check.Options
 	Children children.Config
@@ -121,7 +119,7 @@ const (
 
 	Pending        // spec.status keeps the run from starting
 	CancelledEarly // the run was cancelled before it started
-	Broken         // the run is Unreadable or Unstorable
+	Broken         // the run cannot be decoded or stored
 	Ignored        // the run is being deleted, or another controller manages it
 )
 
@@ -166,7 +164,7 @@ func (p *Planner) state() State {
 		return Ignored
 	case run.IsDone():
 		return Done
-	case p.Unreadable != nil, p.Unstorable != nil:
+	case p.DecodeErr != nil, p.StoreErr != nil:
 		return Broken
 	case run.IsCancelled() && !run.HasStarted():
 		return CancelledEarly
@@ -187,10 +185,10 @@ func (p *Planner) ignore() Plan {
 }
 
 func (p *Planner) failBrokenRun() Plan {
-	if p.Unreadable != nil {
-		return p.failRun(failure.Invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", p.Unreadable))
+	if p.DecodeErr != nil {
+		return p.failRun(failure.Invalid("the PipelineRun cannot be decoded: %v; correct and recreate it", p.DecodeErr))
 	}
-	return p.withCleanup(p.failRun(statusTooLargeFailure(p.Run, p.Unstorable)))
+	return p.withCleanup(p.failRun(statusTooLargeFailure(p.Run, p.StoreErr)))
 }
 
 // FailEarly fails a run that has not started, and gives it the labels of its Pipeline.
@@ -200,7 +198,7 @@ func (p *Planner) FailEarly(f *failure.Failure) Plan {
 
 // StayPending reports that spec.status keeps the run from starting.
 func (p *Planner) StayPending() Plan {
-	return p.WithMetadataPatch(p.WriteStatus("spec.status keeps the run from starting", p.PendingStatus()))
+	return p.WithMetadataPatch(p.PatchStatus("spec.status keeps the run from starting", p.PendingStatus()))
 }
 
 // PendingStatus returns the status of a pending run.
@@ -233,8 +231,8 @@ func (p *Planner) StatusBuilder() *runstatus.Builder {
 	}
 }
 
-// WriteStatus plans to store status, unless it is unchanged.
-func (p *Planner) WriteStatus(why string, status crds.PipelineRunStatus) Plan {
+// PatchStatus plans to store status, unless it is unchanged.
+func (p *Planner) PatchStatus(why string, status crds.PipelineRunStatus) Plan {
 	if runstatus.Equal(p.Run.Status, status) {
 		return Plan{Why: why}
 	}
@@ -245,8 +243,8 @@ func (p *Planner) WriteStatus(why string, status crds.PipelineRunStatus) Plan {
 // AddStatusAnnotations plans to write status annotations and then requeue the run.
 func (p *Planner) AddStatusAnnotations(why string, annotations map[string]string) Plan {
 	status := p.Run.Status
-	status.Annotations = pure.Merged(status.Annotations, annotations)
-	plan := p.WriteStatus(why, status)
+	status.Annotations = collect.Merged(status.Annotations, annotations)
+	plan := p.PatchStatus(why, status)
 	plan.Requeue = time.Millisecond
 	return plan
 }

@@ -22,6 +22,7 @@ import (
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/timing"
 	"millrace/internal/origin"
 )
 
@@ -75,13 +76,13 @@ func (p *Planner) StartRun() Plan {
 // runWithInitialStatus returns a copy of the run with its inherited metadata and its first status.
 func (p *Planner) runWithInitialStatus(spec *crds.PipelineSpec) (*crds.PipelineRun, *failure.Failure) {
 	run, inherited := *p.Run, p.InheritedMetadata()
-	run.Labels, run.Annotations = pure.Merged(run.Labels, inherited.Labels), pure.Merged(run.Annotations, inherited.Annotations)
+	run.Labels, run.Annotations = collect.Merged(run.Labels, inherited.Labels), collect.Merged(run.Annotations, inherited.Annotations)
 	run.Status = p.StatusBuilder().WithCondition(runstatus.Ongoing(crds.PipelineRunReasonStarted, ""))
-	run.Status.StartTime = pure.StartTime(p.Now, run.CreationTimestamp)
+	run.Status.StartTime = timing.StartTime(p.Now, run.CreationTimestamp)
 	run.Status.PipelineSpec = p.Config.specForStatus(spec)
 	run.Status.Provenance = runProvenance(&p.Observation, p.Config)
 	run.Status.ObservedGeneration = run.Generation
-	run.Status.Annotations = pure.Merged(run.Status.Annotations, p.StartAnnotations())
+	run.Status.Annotations = collect.Merged(run.Status.Annotations, p.StartAnnotations())
 	if origin.Undecided(p.Run, p.Run.Status.Annotations) {
 		maps.Copy(run.Status.Annotations, p.Origin().Record())
 	}
@@ -102,7 +103,7 @@ func (p *Planner) runWithInitialStatus(spec *crds.PipelineSpec) (*crds.PipelineR
 // StartAnnotations returns the status annotations that every run gets when it starts.
 func (p *Planner) StartAnnotations() map[string]string {
 	annotations := map[string]string{crds.StatusSubstituted: "true"}
-	if p.Config.Children.Placement.PerRun() && p.Config.CanManageObjects && !runinfo.IsNested(p.Run) {
+	if p.Config.Children.Placement.PerRun() && !runinfo.IsNested(p.Run) {
 		annotations[crds.StatusAssistants] = placement.AssistantName(p.Run.Name, "")
 	}
 	return annotations
@@ -197,7 +198,7 @@ func planDefinitionLookups(s *scope.Scope, known check.Definitions, canResolve f
 		}
 		ref, resolvable := remoteRefOf(t.PipelineTask, canResolve)
 		if _, read := known.Remote[t.Name]; resolvable && !read {
-			plan.remote = append(plan.remote, ref)
+			plan.Remote = append(plan.Remote, ref)
 		}
 		key, ok := runinfo.NestedPipelineKey(t.PipelineTask, s.Run.Namespace)
 		if _, read := known.Pipelines[key]; ok && !read && !pipelines[key] {
@@ -241,9 +242,9 @@ func (p *Planner) AwaitResolver(reason crds.PipelineRunReason, subject string, p
 	}
 	status := p.StatusBuilder().WithCondition(runstatus.Ongoing(reason, message))
 	if len(p.WhileResolving) > 0 {
-		status.Annotations = pure.Merged(status.Annotations, p.WhileResolving)
+		status.Annotations = collect.Merged(status.Annotations, p.WhileResolving)
 	}
-	plan := p.WriteStatus(why, status)
+	plan := p.PatchStatus(why, status)
 	if blocked.Message != "" {
 		plan.Requeue = retry
 		return plan
@@ -257,9 +258,6 @@ func (p *Planner) AwaitResolver(reason crds.PipelineRunReason, subject string, p
 
 // storeDefinitionActions plans to store each resolved remote definition that is not stored yet.
 func (p *Planner) storeDefinitionActions() []Action {
-	if !p.Config.CanStoreDefinitions {
-		return nil
-	}
 	var actions []Action
 	// Only a rerun reads the stored Pipeline, and a nested run cannot be rerun.
 	if ref, doc := runinfo.PipelineRef(p.Run), p.Lookup.Document; ref != nil && !runinfo.IsNested(p.Run) && doc != nil && !p.Lookup.Pinned {

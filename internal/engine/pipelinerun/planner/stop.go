@@ -13,14 +13,11 @@ import (
 	"millrace/internal/engine/placement"
 )
 
-// TimedOutSuffix ends the status message of a child that is cancelled by a timeout.
-const TimedOutSuffix = "as the PipelineRun it belongs to has timed out."
-
 // Tekton's status messages for a cancelled child. stopChildActions replaces "TaskRun" with its
 // kind.
 const (
 	messageCancelled = "TaskRun cancelled as the PipelineRun it belongs to has been cancelled."
-	messageTimedOut  = "TaskRun cancelled " + TimedOutSuffix
+	messageTimedOut  = "TaskRun cancelled " + crds.TimedOutSuffix
 )
 
 // skipsFinally reports whether a run of Pipelines-as-Code was cancelled without its finally tasks; see crds.AnnotationSkipFinally.
@@ -118,7 +115,7 @@ func (p *Planner) cancelAndComplete(f *failure.Failure, childMessage string) Pla
 		if awaited := feature.Stop(p); awaited != "" {
 			plan := cancelAllChildren(p.Children, childMessage)
 			status := p.StatusBuilder().Stopping(f.Message+"; "+awaited, p.Children)
-			plan.Why, plan.Actions = "the run is stopping, but "+awaited, append(plan.Actions, p.WriteStatus("", status).Actions...)
+			plan.Why, plan.Actions = "the run is stopping, but "+awaited, append(plan.Actions, p.PatchStatus("", status).Actions...)
 			return plan
 		}
 	}
@@ -128,7 +125,7 @@ func (p *Planner) cancelAndComplete(f *failure.Failure, childMessage string) Pla
 		return Plan{Why: "task results are needed for the pipeline results", Results: needed}
 	}
 	plan := cancelAllChildren(p.Children, childMessage)
-	plan.Why, plan.Actions = "the run is stopping: "+string(f.Reason), append(plan.Actions, p.WriteStatus("", status).Actions...)
+	plan.Why, plan.Actions = "the run is stopping: "+string(f.Reason), append(plan.Actions, p.PatchStatus("", status).Actions...)
 	return plan
 }
 
@@ -140,7 +137,7 @@ func allChildKinds() []string {
 // early. A previous leader may have created a child that neither the status nor the cache shows.
 func (p *Planner) childKindsToList() (kinds []string) {
 	// startTime is not decoded for an unreadable run, so check its conditions.
-	started := p.Run.HasStarted() || p.Unreadable != nil && len(p.Run.Status.Conditions) > 0
+	started := p.Run.HasStarted() || p.DecodeErr != nil && len(p.Run.Status.Conditions) > 0
 	if p.ChildrenListed || !started {
 		return nil
 	}
@@ -175,13 +172,13 @@ func (p *Planner) failRun(f *failure.Failure) (plan Plan) {
 	if !leavesChildrenRunning(&p.Observation, f.Reason) {
 		plan = cancelAllChildren(p.Children, messageCancelled)
 	}
-	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.WriteStatus("", status).Actions...)
+	plan.Why, plan.Actions = "the run fails: "+string(f.Reason), append(plan.Actions, p.PatchStatus("", status).Actions...)
 	return plan
 }
 
 // FailUnstartedRun fails a run that has no children.
 func (p *Planner) FailUnstartedRun(f *failure.Failure) Plan {
-	return p.WriteStatus("the run fails: "+string(f.Reason), p.StatusBuilder().Failed(f, p.Run.Status.ChildReferences))
+	return p.PatchStatus("the run fails: "+string(f.Reason), p.StatusBuilder().Failed(f, p.Run.Status.ChildReferences))
 }
 
 func statusTooLargeFailure(run *crds.PipelineRun, err error) *failure.Failure {
@@ -208,7 +205,7 @@ func cancelLeftoverChildren(o *Observation) (plan Plan) {
 // this order, a crash only repeats the deletions, and a completed run needs no API call.
 func (p *Planner) withCleanup(plan Plan) Plan {
 	last := CompletionActionIndex(plan)
-	if last < 0 || !p.Config.CanManageObjects || p.Run.Status.PipelineSpec == nil {
+	if last < 0 || p.Run.Status.PipelineSpec == nil {
 		return plan
 	}
 	var deletions []Action

@@ -13,17 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/childname"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/variables"
-)
-
-// Labels that tie a child run to its PipelineRun and pipeline task.
-const (
-	LabelPipelineRun  = "tekton.dev/pipelineRun"
-	LabelPipelineTask = "tekton.dev/pipelineTask"
 )
 
 // Key returns namespace/name, for messages.
@@ -69,17 +63,17 @@ func OwnerReference(run *crds.PipelineRun) metav1.OwnerReference {
 // ChildName returns the name of a task's child run. It is deterministic, so the API server
 // rejects a duplicate. As in Tekton, a matrix of one combination gets no index.
 func ChildName(run *crds.PipelineRun, task string, combination, combinations int) string {
-	base := pure.ChildName(run.Name, "-"+task)
+	base := childname.Of(run.Name, "-"+task)
 	if combinations <= 1 {
 		return base
 	}
 	index := "-" + strconv.Itoa(combination)
-	name := pure.ChildName(run.Name, "-"+task+index)
+	name := childname.Of(run.Name, "-"+task+index)
 	if strings.HasSuffix(name, index) || legacy.IsUnsubstituted(run) {
 		return name
 	}
 	// Truncating the name removed the matrix index, so shorten the base name and append the index.
-	room := pure.MaxName - len("-"+strconv.Itoa(combinations))
+	room := childname.MaxLength - len("-"+strconv.Itoa(combinations))
 	return base[:min(len(base), room)] + index
 }
 
@@ -156,7 +150,7 @@ func PipelineKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName,
 	switch {
 	case ref == nil:
 		return types.NamespacedName{}, nil
-	case ref.Resolver == resolution.ClusterResolver && ref.Name == "":
+	case ref.Resolver == crds.ResolverCluster && ref.Name == "":
 		return resolution.Cluster(ref.ResolverRef, crds.KindPipeline, namespace)
 	case ref.Resolver != "":
 		return types.NamespacedName{}, nil

@@ -6,8 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/frozen"
+	"millrace/internal/engine/timing"
 )
 
 // Timeouts are the time limits of a run. Zero means no limit.
@@ -73,7 +73,7 @@ func (t Timeouts) PassedDeadline(status *crds.PipelineRunStatus, final bool, now
 func (t Timeouts) UntilNext(status *crds.PipelineRunStatus, now time.Time) (wait time.Duration) {
 	consider := func(start *metav1.Time, limit time.Duration) {
 		if !start.IsZero() && limit > 0 && now.Before(start.Add(limit)) {
-			wait = pure.Soonest(wait, max(time.Millisecond, start.Add(limit).Sub(now)))
+			wait = timing.Soonest(wait, max(time.Millisecond, start.Add(limit).Sub(now)))
 		}
 	}
 	consider(status.StartTime, t.Pipeline)

@@ -15,11 +15,11 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/describe"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
+	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
 	"millrace/internal/origin"
 )
@@ -170,9 +170,9 @@ func (b *Builder) Failed(f *failure.Failure, refs []crds.ChildStatusReference) c
 // completedStatus sets the final condition and removes the annotations that only a running run needs.
 func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.Condition, regular bool) crds.PipelineRunStatus {
 	if status.StartTime == nil {
-		status.StartTime = pure.StartTime(b.Now, b.Run.CreationTimestamp)
+		status.StartTime = timing.StartTime(b.Now, b.Run.CreationTimestamp)
 	}
-	status.CompletionTime = pure.CompletionTime(b.Now, *status.StartTime)
+	status.CompletionTime = timing.CompletionTime(b.Now, *status.StartTime)
 	status.Annotations = maps.Clone(status.Annotations)
 	delete(status.Annotations, crds.StatusSubstituted)
 	if status.Annotations[crds.StatusReuseInputs] == "" && origin.Of(b.Run, status.Annotations) == origin.Of(b.Run, nil) {

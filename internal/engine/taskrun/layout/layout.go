@@ -15,19 +15,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/childname"
 )
 
-// Labels and annotations that tkn, dashboards and Tekton's tests depend on.
-const (
-	LabelTaskRun      = "tekton.dev/taskRun"
-	LabelTaskRunUID   = "tekton.dev/taskRunUID"
-	LabelPipelineRun  = "tekton.dev/pipelineRun"
-	LabelPipelineTask = "tekton.dev/pipelineTask"
-	LabelManagedBy    = "app.kubernetes.io/managed-by"
-	AnnotationReady   = crds.AnnotationReady
-	ReadyValue        = crds.ReadyValue
-)
+// LabelManagedBy is a label that tkn, dashboards and Tekton's tests depend on.
+const LabelManagedBy = "app.kubernetes.io/managed-by"
 
 // Container and volume names. They match Tekton's.
 const (
@@ -80,7 +72,7 @@ func PodName(run *crds.TaskRun) string {
 	if n := Attempt(run); n > 0 {
 		suffix += "-retry" + strconv.Itoa(n)
 	}
-	return pure.ChildName(run.Name, suffix)
+	return childname.Of(run.Name, suffix)
 }
 
 // ActiveDeadline returns the pod's activeDeadlineSeconds: 1.5 times the run's timeout. It stops the
@@ -124,7 +116,7 @@ func SidecarContainer(sidecar crds.Sidecar, i int) string {
 // truncateName returns prefix+name, with name shortened to fit the length limit of a container
 // name. As in Tekton, it drops trailing hyphens.
 func truncateName(prefix, name string) string {
-	return prefix + strings.TrimRight(name[:min(len(name), pure.MaxName-len(prefix))], "-")
+	return prefix + strings.TrimRight(name[:min(len(name), childname.MaxLength-len(prefix))], "-")
 }
 
 // A StepResult identifies a step's result, or one element of that result.
@@ -177,7 +169,7 @@ func normalizeSelector(selector string) string {
 // IsWaiting reports whether the pod was prestarted and no TaskRun has adopted it. The waiting label
 // alone does not show that, because a pod inherits its run's labels.
 func IsWaiting(pod *corev1.Pod) bool {
-	return pod.Labels[crds.LabelWaiting] == "true" && pod.Labels[LabelTaskRunUID] == ""
+	return pod.Labels[crds.LabelWaiting] == "true" && pod.Labels[crds.LabelTaskRunUID] == ""
 }
 
 // WasAdopted reports whether a TaskRun's pod was prestarted.

@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"fmt"
@@ -14,6 +14,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/engine/timing"
 )
 
 // claimsInUse is the value of the status annotation crds.StatusWorkspaceClaims once a pod has used the run's PVCs.
@@ -38,7 +39,7 @@ func AnnotationsWithPVCsInUse(run *crds.TaskRun, annotations map[string]string, 
 	if len(taskspec.Claims(run, c)) == 0 {
 		return annotations
 	}
-	return pure.Merged(annotations, map[string]string{crds.StatusWorkspaceClaims: claimsInUse})
+	return collect.Merged(annotations, map[string]string{crds.StatusWorkspaceClaims: claimsInUse})
 }
 
 // ensureClaims creates the run's PVCs. Once an attempt has used them, it only checks that they
@@ -76,7 +77,7 @@ func (pl *Planner) checkPendingPodClaims(runStatus crds.TaskRunStatus, p Plan) P
 	}
 	for _, name := range possiblyLostClaims(pl.Pod, pl.Clock, mountedClaims(pl.Pod, createdClaimNames(pl.Run, pl.Config.Task.Workspaces))) {
 		p.Actions = append(p.Actions, FindClaim{name})
-		p.Requeue = pure.Soonest(p.Requeue, claimCheckInterval)
+		p.Requeue = timing.Soonest(p.Requeue, claimCheckInterval)
 	}
 	return p
 }

@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"time"
@@ -7,10 +7,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/frozen"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/timing"
 )
 
 // Clock computes a run's start time, deadline and delays for a fixed current time.
@@ -34,7 +34,7 @@ func attemptTimeout(run *crds.TaskRun, c Config) time.Duration {
 }
 
 func (c Clock) startTime() *metav1.Time {
-	return pure.StartTime(c.Now, c.run.CreationTimestamp)
+	return timing.StartTime(c.Now, c.run.CreationTimestamp)
 }
 
 // Deadline returns when an attempt that started at this time times out.
@@ -117,7 +117,7 @@ func (c Clock) retryDelay() time.Duration {
 	if start := c.run.Status.StartTime; start != nil && start.After(since) { // each attempt restarts the backoff
 		since = start.Time
 	}
-	return pure.Pause(c.Now.Sub(since))
+	return timing.Pause(c.Now.Sub(since))
 }
 
 // pendingReportTime returns when the run starts to report why its pod is pending. The delay saves

@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"testing"
@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/reconcile"
+	"millrace/internal/engine/timing"
 )
 
 func newPlanner(o Observation, now time.Time) *Planner {
@@ -23,7 +23,7 @@ func TestStartTimeToleratesServerClockSkew(t *testing.T) {
 	for _, off := range []time.Duration{-time.Hour, -time.Second, 30 * time.Second, time.Hour} {
 		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1", CreationTimestamp: metav1.NewTime(now.Add(off))}}
 		d := newPlanner(Observation{Run: run}, now)
-		if late := d.Clock.startTime().Sub(now); late < 0 || late > reconcile.MaxSkew {
+		if late := d.Clock.startTime().Sub(now); late < 0 || late > timing.MaxSkew {
 			t.Errorf("the server is %s ahead: the run starts in %s", off, late)
 		}
 

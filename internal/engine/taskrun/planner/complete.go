@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"encoding/json"
@@ -9,11 +9,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
 )
 
@@ -76,7 +76,7 @@ func (pl *Planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.
 	if runStatus.StartTime == nil {
 		runStatus.StartTime = pl.Clock.startTime()
 	}
-	runStatus.CompletionTime = pure.CompletionTime(pl.Clock.Now, *runStatus.StartTime)
+	runStatus.CompletionTime = timing.CompletionTime(pl.Clock.Now, *runStatus.StartTime)
 	// Mark unfinished steps as terminated. As in Tekton, skip this after a config error, because
 	// the step's waiting state names the missing object.
 	if condition.Status == corev1.ConditionFalse && condition.Reason != string(crds.TaskRunReasonCreateContainerConfigError) {
@@ -101,7 +101,7 @@ func (pl *Planner) CompleteAttempt(runStatus crds.TaskRunStatus, condition crds.
 	var p Plan
 	if retried {
 		p = policy.withInheritance(pl.retryAttempt(runStatus, condition))
-		pl.Retried = !NeedsRead(p)
+		pl.Retried = !HasLookups(p)
 	} else {
 		p = pl.CompleteRun(runStatus, condition)
 	}

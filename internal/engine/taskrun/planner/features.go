@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"time"
@@ -6,33 +6,57 @@ import (
 	"millrace/crds"
 )
 
-// A Feature holds the pure hooks of an optional feature. A hook may be nil. The planner asks the features in the order of
-// their list. If a hook returns a Plan and true, that plan replaces Tekton's, and no later feature is asked.
+// A Feature holds the planning hooks of an optional feature. A hook may be nil. The planner calls the features in the order
+// of their list. One reconcile may plan several times, so a hook must be pure: it does no I/O, and copies a map or slice
+// of the Observation before it changes one.
+//
+// If a hook returns a Plan and true, that plan replaces Tekton's, and that hook of the later features is not called.
 type Feature struct {
-	// Hold keeps a run from starting. It is asked only before the run has a task or a pod, and a held run can still be cancelled.
+	// Hold is called only before the run has a Task or a pod. It returns a plan and true to keep the run from starting.
+	// That plan should write only the status. A held run can still be cancelled.
 	Hold func(*Planner) (Plan, bool)
-	// Start is asked when the task is resolved, before each pod is built. It may change the status that is about to be written.
+
+	// Start is called when the Task is resolved, before each pod is built. It may change the status that is about to be
+	// written. It returns a plan and true to do something else instead of creating the pod.
 	Start func(*Planner, *crds.TaskRunStatus) (Plan, bool)
-	// Report reads the feature's part of a completed pod's messages.
+
+	// Report is called when the pod has completed and Tekton's outcome is computed. It reads the feature's part of the
+	// pod's messages. It may change the outcome's status and condition, and add actions.
 	Report func(*Planner, *Outcome)
-	// Message changes the message of each new Succeeded condition.
+
+	// Message is called for each Succeeded condition that the planner sets. It receives the message as the earlier
+	// features left it, and returns the message to store.
 	Message func(*Planner, string) string
 
 	// The remaining hooks are for features whose containers or pods change the course of an attempt.
 
-	// Override is asked before anything else, unless the run is Done, Broken or Ignored.
+	// Override is called before Hold and Tekton's rules, unless the run is Done, Broken or Ignored. It returns a plan
+	// and true to decide the next step itself.
 	Override func(*Planner) (Plan, bool)
-	// ExtraTime extends the attempt's timeout. It is asked before State is set.
+
+	// ExtraTime is called first in each plan, before Planner.State is set. The results of all features are added to
+	// the attempt's timeout.
 	ExtraTime func(*Planner) time.Duration
-	// Progress adds to every status that is derived from the pod.
+
+	// Progress is called whenever a status is derived from the pod, before the steps' states are copied into it.
+	// It returns that status with the feature's additions.
 	Progress func(*Planner, crds.TaskRunStatus) crds.TaskRunStatus
-	// Running changes the plan for a pod that is starting or running.
+
+	// Running is called for a pod that is starting or running, and is not being deleted. It receives the result of
+	// Progress and the plan so far, and returns the plan to use.
 	Running func(*Planner, crds.TaskRunStatus, Plan) Plan
-	// Stop delays the end of an attempt that has a pod.
+
+	// Stop is called before an attempt that has a pod ends with this outcome. It returns a plan and true to delay the end,
+	// for example while a helper container finishes. Later plans call it again, so it must eventually return false.
 	Stop func(*Planner, Outcome) (Plan, bool)
-	// End changes the last status of every attempt, even one without a pod. Its Actions are ignored.
+
+	// End is called for the last status of every attempt, even one without a pod. It may change the outcome's status
+	// and condition. The outcome's Actions are ignored.
 	End func(*Planner, *Outcome)
-	// Revise changes the finished plan.
+
+	// Revise is called last, for every plan except the one that rejects an invalid new run. It receives the plan as the
+	// earlier features left it, and returns the plan to perform. It may add or replace actions, or return another plan, such
+	// as a read that must come first. Planner.Built, Planner.Retried and [Planner.FailureWrite] tell it what the plan does.
 	Revise func(*Planner, Plan) Plan
 }
 

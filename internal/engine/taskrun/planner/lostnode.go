@@ -1,12 +1,11 @@
-package plan
+package planner
 
 import (
 	"fmt"
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/taskrun/status"
 )
 
@@ -27,7 +26,7 @@ func (o *Observation) NodeProblem() string {
 
 // PodMayRunSteps reports whether the attempt's pod may be running steps. A pod whose owner reference was removed still counts.
 func (o *Observation) PodMayRunSteps() bool {
-	return o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[layout.LabelTaskRunUID] == string(o.Run.UID)) && status.MayRunSteps(o.Pod)
+	return o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[crds.LabelTaskRunUID] == string(o.Run.UID)) && status.MayRunSteps(o.Pod)
 }
 
 // withNodeProblem replaces the condition's message if the pod's node is not ready. It keeps the reason, because clients
@@ -35,7 +34,7 @@ func (o *Observation) PodMayRunSteps() bool {
 func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	if problem := o.NodeProblem(); problem != "" {
 		until := "the node is ready, deleted or tainted out-of-service"
-		if o.NodeState == pure.NodeMissing {
+		if o.NodeState == placement.NodeMissing {
 			until = podCollected
 		}
 		condition.Message = fmt.Sprintf("%s, and pod %q may still be running there; waiting until %s", problem, o.Pod.Name, until)

@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"cmp"
@@ -42,7 +42,7 @@ func (pl *Planner) FailWithTaskMetadata(failed *failure.Error) Plan {
 	metadata := inheritedMetadata(&pl.Observation, pl.Config.Pod)
 	if metadata != nil {
 		run := *pl.Run
-		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
+		run.Annotations = collect.Merged(run.Annotations, metadata.Annotations)
 		pl.Run = &run
 	}
 	return withMetadataFirst(metadata, pl.failWithStatus(runStatus, failed))
@@ -56,7 +56,7 @@ func withMetadataFirst(metadata *PatchMetadata, p Plan) Plan {
 	first, rest := *metadata, p.Actions
 	if len(rest) > 0 {
 		if own, ok := rest[0].(PatchMetadata); ok {
-			first, rest = PatchMetadata{pure.Merged(first.Labels, own.Labels), pure.Merged(first.Annotations, own.Annotations)}, rest[1:]
+			first, rest = PatchMetadata{collect.Merged(first.Labels, own.Labels), collect.Merged(first.Annotations, own.Annotations)}, rest[1:]
 		}
 	}
 	p.Actions = append([]Action{first}, rest...)

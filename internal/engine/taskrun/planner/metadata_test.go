@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"testing"
@@ -15,7 +15,7 @@ import (
 
 // FuzzLabelsAndAnnotations checks that user metadata cannot change a pod's name, owner or identifying labels.
 func FuzzLabelsAndAnnotations(f *testing.F) {
-	for _, key := range []string{layout.LabelTaskRun, layout.LabelTaskRunUID, crds.LabelTask, layout.LabelManagedBy, layout.AnnotationReady,
+	for _, key := range []string{crds.LabelTaskRun, crds.LabelTaskRunUID, crds.LabelTask, layout.LabelManagedBy, crds.AnnotationReady,
 		corev1.LastAppliedConfigAnnotation, crds.AnnotationRelease, "pipeline.tekton.dev/pipeline-task-on-error", "x"} {
 		f.Add(key, "a-value", key, "another")
 		f.Add(key, "", "y", "\x00/é")
@@ -32,7 +32,7 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 			return // the input gave a millrace.dev annotation an invalid value
 		}
 		meta := built.Pod.ObjectMeta
-		if meta.Name != "run-pod" || meta.Labels[layout.LabelTaskRun] != "run" || meta.Labels[layout.LabelTaskRunUID] != "u" ||
+		if meta.Name != "run-pod" || meta.Labels[crds.LabelTaskRun] != "run" || meta.Labels[crds.LabelTaskRunUID] != "u" ||
 			meta.Annotations[crds.AnnotationRelease] != "abcdef0" {
 			t.Errorf("%+v", meta)
 		}

@@ -1,5 +1,5 @@
-// Package plan decides what one reconcile of a TaskRun does. Start with [New].
-package plan
+// Package planner decides the next step of a TaskRun. Start with [Next].
+package planner
 
 import (
 	"reflect"
@@ -12,13 +12,14 @@ import (
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/taskspec"
+	"millrace/internal/engine/timing"
 )
 
 // A Plan lists the actions of one reconcile, and the read or requeue that follows them.
 type Plan struct {
 	Why     string // explanation for logs and traces
 	Actions []Action
-	Lookups []string      // images to look up
+	Images  []string      // images to look up
 	ReadLog bool          // read the log that holds the results
 	Inquire bool          // read the pod's events
 	FindPod bool          // read the pod from the API server
@@ -32,7 +33,7 @@ func (p Plan) String() string {
 	for _, action := range p.Actions {
 		out.WriteString("\n  " + action.String())
 	}
-	for _, image := range p.Lookups {
+	for _, image := range p.Images {
 		out.WriteString("\n  look up image " + image)
 	}
 	if p.ReadLog {
@@ -50,13 +51,13 @@ func (p Plan) String() string {
 	return out.String()
 }
 
-// NeedsRead reports whether the plan ends with a read, after which the caller must plan again.
-func NeedsRead(p Plan) bool {
-	return len(p.Lookups) > 0 || p.ReadLog || p.Inquire || p.FindPod
+// HasLookups reports whether the plan ends with a lookup, after which the caller must plan again.
+func HasLookups(p Plan) bool {
+	return len(p.Images) > 0 || p.ReadLog || p.Inquire || p.FindPod
 }
 
-// New returns the plan for a run. It is a pure function and does not modify its arguments.
-func New(o Observation, now time.Time, c Config) Plan {
+// Next returns the next step for a run. It is a pure function and does not modify its arguments.
+func Next(o Observation, now time.Time, c Config) Plan {
 	pl := &Planner{Observation: o, Clock: newClock(o.Run, now, c), Config: c}
 	pl.Clock.extension = pl.extraTime()
 	pl.State = pl.state()
@@ -73,7 +74,7 @@ func New(o Observation, now time.Time, c Config) Plan {
 	return pl.withPlacement(pl.revised(p))
 }
 
-// A Planner computes one Plan from the arguments of New. Features use its methods to build their own plans.
+// A Planner computes one Plan from the arguments of Next. Features use its methods to build their own plans.
 type Planner struct {
 	Observation
 	State  State
@@ -148,7 +149,7 @@ func (pl *Planner) PatchStatus(why string, runStatus crds.TaskRunStatus) Plan {
 // CapDelayIfPodUncached limits the requeue delay to 10 s for an uncached pod, which gets no watch events.
 func (pl *Planner) CapDelayIfPodUncached(wait time.Duration) time.Duration {
 	if pl.PodUncached {
-		return pure.Soonest(wait, 10*time.Second)
+		return timing.Soonest(wait, 10*time.Second)
 	}
 	return wait
 }
@@ -158,5 +159,5 @@ func sameStatus(a, b crds.TaskRunStatus) bool {
 	if a.TaskSpec == b.TaskSpec {
 		a.TaskSpec, b.TaskSpec = nil, nil
 	}
-	return reflect.DeepEqual(a, b) || (a.TaskSpec == nil) == (b.TaskSpec == nil) && pure.Same(a, b)
+	return reflect.DeepEqual(a, b) || (a.TaskSpec == nil) == (b.TaskSpec == nil) && collect.Same(a, b)
 }

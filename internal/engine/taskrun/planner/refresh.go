@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/timing"
 )
 
 // RefreshPod updates a pod again after its adoption or its ready annotation. The kubelet can miss either if it is refreshing the pod's
@@ -36,9 +36,9 @@ func (pl *Planner) withRefresh(p Plan) Plan {
 	}
 	released, err := time.Parse(time.RFC3339, text)
 	switch wait := released.Add(delay).Sub(pl.Clock.Now); {
-	case err != nil, NeedsRead(p):
+	case err != nil, HasLookups(p):
 	case wait > 0 && wait <= delay: // a longer wait comes from another replica's clock
-		p.Requeue = pure.Soonest(p.Requeue, wait)
+		p.Requeue = timing.Soonest(p.Requeue, wait)
 	default:
 		p.Actions = append(p.Actions, RefreshPod{pl.Pod.Name, pl.Pod.UID, next})
 	}

@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"errors"
@@ -12,10 +12,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/timing"
 )
 
 // rejectionGracePeriod is how long an attempt waits after the API server rejects its pod or PVC. It gives a user time to fix the cause, for
@@ -80,7 +80,7 @@ func (pl *Planner) retryRejectedCreate(kind string, runStatus crds.TaskRunStatus
 
 func (pl *Planner) reportRejectedCreate(kind, message string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
 	p := pl.PatchStatus("the "+kind+" is refused for now", pl.WithCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
-	p.Requeue = pure.Soonest(pl.Clock.UntilTimeout(runStatus), after)
+	p.Requeue = timing.Soonest(pl.Clock.UntilTimeout(runStatus), after)
 	return p
 }
 

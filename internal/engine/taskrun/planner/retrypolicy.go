@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"fmt"
@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/controls"
+	"millrace/internal/engine/placement"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/taskrun/status"
@@ -39,7 +39,7 @@ func (r retryPolicy) withInheritance(p Plan) Plan {
 			missing[name] = value
 		}
 	}
-	if len(missing) > 0 && !NeedsRead(p) {
+	if len(missing) > 0 && !HasLookups(p) {
 		p.Actions = append([]Action{PatchMetadata{Annotations: missing}}, p.Actions...)
 	}
 	return p
@@ -100,7 +100,7 @@ func (r retryPolicy) toBeRetried(attempts []crds.TaskRunStatus) crds.Condition {
 	if at := r.retryTime(attempts); !at.IsZero() {
 		failed.Message += fmt.Sprintf("; retry %d of %d starts at %s", len(attempts), r.Run.Spec.Retries, at.UTC().Format(time.RFC3339))
 	}
-	if problem := r.NodeProblem(); problem != "" && r.NodeState == pure.NodeMissing {
+	if problem := r.NodeProblem(); problem != "" && r.NodeState == placement.NodeMissing {
 		failed.Message += fmt.Sprintf("; %s, so the retry waits until %s", problem, podCollected)
 	} else if problem != "" {
 		failed.Message += fmt.Sprintf("; %s, so the retry waits until pod %q has stopped", problem, r.Pod.Name)

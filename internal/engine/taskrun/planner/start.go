@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"errors"
@@ -18,6 +18,7 @@ import (
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
+	"millrace/internal/engine/timing"
 )
 
 // resolveAndStart validates the run's task and substitutes its variables.
@@ -62,8 +63,8 @@ func (pl *Planner) startRun(spec *crds.TaskSpec) Plan {
 	metadata := inheritedMetadata(&pl.Observation, pl.Config.Pod)
 	if metadata != nil {
 		run := *pl.Run
-		run.Labels = pure.Merged(run.Labels, metadata.Labels)
-		run.Annotations = pure.Merged(run.Annotations, metadata.Annotations)
+		run.Labels = collect.Merged(run.Labels, metadata.Labels)
+		run.Annotations = collect.Merged(run.Annotations, metadata.Annotations)
 		pl.Run = &run
 	}
 	runStatus := withTaskAndTimeout(pl.Run, pl.Config, pl.Run.Status, spec)
@@ -116,7 +117,7 @@ func (pl *Planner) createPod(why string, runStatus crds.TaskRunStatus) Plan {
 	}
 	p := pl.PatchStatus(why, runStatus)
 	if len(built.MissingImages) > 0 { // write the status before the image lookups, because a registry may be slow
-		p.Lookups = built.MissingImages
+		p.Images = built.MissingImages
 		return p
 	}
 	if runStatus.StartTime == nil {
@@ -124,7 +125,7 @@ func (pl *Planner) createPod(why string, runStatus crds.TaskRunStatus) Plan {
 	}
 	pl.Built = &built
 	p.Actions = slices.Concat(p.Actions, ensureClaims(pl.Run, built.Claims), []Action{CreatePod{built.Pod}})
-	p.Requeue = pure.Soonest(pl.Clock.UntilTimeout(runStatus), firstPodEventTimeout)
+	p.Requeue = timing.Soonest(pl.Clock.UntilTimeout(runStatus), firstPodEventTimeout)
 	return p
 }
 
@@ -137,7 +138,7 @@ func (pl *Planner) creationIsBlocked(why string, runStatus crds.TaskRunStatus) (
 		return pl.FailWithoutRetry(claimLostError(pl.Run, pl.LostClaim)), true
 	case !pl.NotBefore.IsZero(): // even if the backoff has just ended, because the observation lacks the pod's inputs
 		wait := max(pl.NotBefore.Sub(pl.Clock.Now), time.Millisecond)
-		return Plan{Why: "pod creation is in backoff after a rejection", Requeue: pure.Soonest(pl.Clock.UntilTimeout(runStatus), wait)}, true
+		return Plan{Why: "pod creation is in backoff after a rejection", Requeue: timing.Soonest(pl.Clock.UntilTimeout(runStatus), wait)}, true
 	case pl.SecretErr != nil:
 		return pl.requeueOrFailAttempt(why, runStatus, pl.SecretErr), true
 	case pl.PodIsLeaving():
@@ -203,7 +204,7 @@ func (pl *Planner) AwaitResolver(reason crds.TaskRunReason, subject string, pend
 	if p.Requeue == 0 && (len(requests) == 0 || !pl.reportsRejectedRequest()) {
 		runStatus := pl.WithCondition(pl.Run.Status, status.InProgress(reason, resolution.Awaiting(crds.KindTaskRun, pl.Run, pending)))
 		if len(pl.WhileResolving) > 0 {
-			runStatus.Annotations = pure.Merged(runStatus.Annotations, pl.WhileResolving)
+			runStatus.Annotations = collect.Merged(runStatus.Annotations, pl.WhileResolving)
 		}
 		p = pl.PatchStatus(p.Why, runStatus)
 		p.Requeue = pl.Clock.retryDelay()

@@ -1,14 +1,14 @@
-package plan
+package planner
 
 import (
 	"fmt"
 	"slices"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/timing"
 )
 
 // A State says where a run is in its life. Besides Run and PodLookup, its Observation has the fields that are named here.
@@ -124,6 +124,6 @@ func (pl *Planner) handleForeignPod() Plan {
 		p = pl.PatchStatus(p.Why, pl.WithCondition(pl.Run.Status, status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf(
 			"a pod %q that does not belong to this run still exists; the run starts after it is deleted", pl.Pod.Name))))
 	}
-	p.Requeue = pure.Pause(waited)
+	p.Requeue = timing.Pause(waited)
 	return p
 }

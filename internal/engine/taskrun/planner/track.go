@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"fmt"
@@ -7,11 +7,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
+	"millrace/internal/engine/timing"
 )
 
 // updateStatusFromPod reports the progress of the attempt's pod, and ends the attempt when the pod is complete or cannot start.
@@ -61,7 +61,7 @@ func (pl *Planner) updateStatusFromPod() Plan {
 	} else {
 		p = pl.reportRunning("steps are running", runStatus)
 		if !failAt.IsZero() {
-			p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.Clock.Now))
+			p.Requeue = timing.Soonest(p.Requeue, failAt.Sub(pl.Clock.Now))
 		}
 	}
 	for _, f := range pl.Config.Features {
@@ -69,7 +69,7 @@ func (pl *Planner) updateStatusFromPod() Plan {
 			p = f.Running(pl, runStatus, p)
 		}
 	}
-	if status.NeedsReadyAnnotation(pod) && !NeedsRead(p) {
+	if status.NeedsReadyAnnotation(pod) && !HasLookups(p) {
 		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
 	}
 	return pl.withRefresh(p)
@@ -168,7 +168,7 @@ func (pl *Planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time)
 		condition = status.InProgress(crds.TaskRunReasonPending, "Pending")
 	}
 	if wait := pl.Clock.lateStartWait(pl.Pod); wait > 0 && !abnormal && failAt.IsZero() {
-		return Plan{Why: "the pod has just been scheduled", Requeue: pl.CapDelayIfPodUncached(pure.Soonest(wait, pl.Clock.UntilTimeout(runStatus)))}
+		return Plan{Why: "the pod has just been scheduled", Requeue: pl.CapDelayIfPodUncached(timing.Soonest(wait, pl.Clock.UntilTimeout(runStatus)))}
 	}
 	needsEvents := !abnormal && !pl.Clock.Now.Before(explainAt) && status.LacksWaitingReason(pl.Pod)
 	switch {
@@ -182,13 +182,13 @@ func (pl *Planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time)
 	p := pl.PatchStatus("the pod has not started", pl.WithCondition(runStatus, pl.withNodeProblem(condition)))
 	p.Requeue = pl.Clock.UntilTimeout(runStatus)
 	if needsEvents { // poll, because a new warning event does not update the pod or trigger a reconcile
-		p.Requeue = pure.Soonest(p.Requeue, pl.Events.UntilNextCheck(pl.Clock.Now))
+		p.Requeue = timing.Soonest(p.Requeue, pl.Events.UntilNextCheck(pl.Clock.Now))
 	}
 	if !failAt.IsZero() {
-		p.Requeue = pure.Soonest(p.Requeue, failAt.Sub(pl.Clock.Now))
+		p.Requeue = timing.Soonest(p.Requeue, failAt.Sub(pl.Clock.Now))
 	}
 	if pl.Clock.Now.Before(explainAt) {
-		p.Requeue = pure.Soonest(p.Requeue, explainAt.Sub(pl.Clock.Now))
+		p.Requeue = timing.Soonest(p.Requeue, explainAt.Sub(pl.Clock.Now))
 	}
 	p.Requeue = pl.CapDelayIfPodUncached(p.Requeue)
 	return p
@@ -196,13 +196,13 @@ func (pl *Planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time)
 
 // withUnblockPodAction adds UnblockPod if the pod cannot run on its coscheduling group's node.
 func (pl *Planner) withUnblockPodAction(p Plan) Plan {
-	if NeedsRead(p) || !placement.Blocked(pl.Pod, status.UnschedulableMessage(pl.Pod)) {
+	if HasLookups(p) || !placement.Blocked(pl.Pod, status.UnschedulableMessage(pl.Pod)) {
 		return p
 	}
 	if !pl.Clock.Now.Before(pl.Clock.pendingReportTime(pl.Pod)) {
 		p.Actions = append(p.Actions, UnblockPod{DeleteIfUnchanged(pl.Pod)})
 	}
-	p.Requeue = pure.Soonest(p.Requeue, 10*time.Second)
+	p.Requeue = timing.Soonest(p.Requeue, 10*time.Second)
 	return p
 }
 

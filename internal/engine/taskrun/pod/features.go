@@ -11,11 +11,15 @@ import (
 	"millrace/internal/engine/taskrun/workspace"
 )
 
-// A Feature holds the hooks with which an optional feature changes pods. A hook may be nil.
+// A Feature holds the hooks with which an optional feature changes pods. A hook may be nil. Both hooks are called each time
+// that a pod is built, which can happen several times for one attempt, so they must be pure.
 type Feature struct {
-	// Resize changes the resources of the draft's steps and sidecars. All Resize hooks run before any Add hook.
+	// Resize is called after the defaults of LimitRanges are applied, and before any Add hook. It may change the resources
+	// of the draft's steps and sidecars, and it sees the changes of earlier features.
 	Resize func(*Draft)
-	// Add returns what the feature adds to the pod. It must not modify the draft, so that no feature depends on another.
+
+	// Add is called when the draft is complete. It returns what the feature adds to the pod, or the zero value. It must not
+	// modify the draft, so that no feature depends on another.
 	Add func(*Draft) Addition
 }
 
@@ -105,7 +109,7 @@ func merge(additions []Addition) (all Addition) {
 		all.Sidecars = append(all.Sidecars, a.Sidecars...)
 		all.Programs = append(all.Programs, a.Programs...)
 		if len(a.Annotations) > 0 {
-			all.Annotations = pure.Merged(all.Annotations, a.Annotations)
+			all.Annotations = collect.Merged(all.Annotations, a.Annotations)
 		}
 	}
 	all.Volumes = keepLast(all.Volumes, func(v corev1.Volume) string { return v.Name })

@@ -41,7 +41,6 @@ type Config struct {
 	MaxResultSize                                int
 
 	SkipSidecarReadiness, NoInjectedSidecars, NativeSidecars bool
-	CannotMarkPodReady                                       bool // the controller cannot set the ready annotation
 
 	DisableCredentials, RequireKnownHosts, RequireSPIRE, SetSecurityContext bool
 
@@ -311,8 +310,8 @@ func (b podBuilder) podLabels() map[string]string {
 	labels := map[string]string{}
 	maps.Copy(labels, b.Run.Labels)
 	labels[layout.LabelManagedBy] = b.Config.ManagedByLabel
-	labels[layout.LabelTaskRun] = b.Run.Name
-	labels[layout.LabelTaskRunUID] = string(b.Run.UID)
+	labels[crds.LabelTaskRun] = b.Run.Name
+	labels[crds.LabelTaskRunUID] = string(b.Run.UID)
 	if b.Run.Spec.TaskRef != nil {
 		labels[crds.LabelTask] = taskspec.Name(b.Run)
 	}
@@ -322,13 +321,13 @@ func (b podBuilder) podLabels() map[string]string {
 func (b podBuilder) podAnnotations() map[string]string {
 	annotations := map[string]string{}
 	for key, value := range b.Run.Annotations {
-		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != layout.AnnotationReady && key != crds.AnnotationNoSidecars {
+		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != crds.AnnotationReady && key != crds.AnnotationNoSidecars {
 			annotations[key] = value
 		}
 	}
 	annotations[crds.AnnotationRelease] = cmp.Or(b.Config.Release, "unknown")
 	if !b.waitsForReadyAnnotation() {
-		annotations[layout.AnnotationReady] = layout.ReadyValue
+		annotations[crds.AnnotationReady] = crds.ReadyValue
 	}
 	return annotations
 }

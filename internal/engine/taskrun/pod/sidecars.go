@@ -3,7 +3,6 @@ package pod
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"path"
 	"slices"
 	"strconv"
@@ -31,9 +30,6 @@ func (b podBuilder) sidecarContainers(inputs resolvedPodInputs) (containers []co
 		}
 		if b.canSuperviseSidecar(sidecar) {
 			b.superviseSidecar(&c)
-		}
-		if b.Config.CannotMarkPodReady {
-			c.StartupProbe = startupProbe(sidecar)
 		}
 		if b.runsAsNativeSidecar(sidecar) {
 			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
@@ -89,20 +85,6 @@ func sidecarContainer(s crds.Sidecar, i int) corev1.Container {
 		StdinOnce:                s.StdinOnce,
 		TTY:                      s.TTY,
 	}
-}
-
-// startupProbe returns a sidecar's startup probe, or derives one from its readiness probe. The
-// kubelet delays the steps only for a native sidecar's startup probe, not for its readiness. The
-// derived probe never kills the sidecar.
-func startupProbe(s crds.Sidecar) *corev1.Probe {
-	if s.StartupProbe != nil || s.ReadinessProbe == nil {
-		return s.StartupProbe
-	}
-	probe := *s.ReadinessProbe
-	probe.SuccessThreshold = 0 // zero defaults to 1, the only value that a startup probe allows
-	probe.FailureThreshold = math.MaxInt32
-	probe.PeriodSeconds = cmp.Or(probe.PeriodSeconds, 1)
-	return &probe
 }
 
 // minSidecarLifetime is the least time that a native sidecar with a script keeps running. The kubelet starts the
@@ -191,7 +173,7 @@ const (
 // waitsForReadyAnnotation reports whether the first step waits for the tekton.dev/ready annotation.
 func (b podBuilder) waitsForReadyAnnotation() bool {
 	c := b.Config
-	return !c.CannotMarkPodReady && !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
+	return !c.SkipSidecarReadiness && (!c.NoInjectedSidecars || len(b.Spec.Sidecars) > 0)
 }
 
 // AnnotationVolume returns a downward API volume with one file, which holds the value of a pod annotation.

@@ -84,7 +84,7 @@ func (b podBuilder) internalVolumes() []corev1.Volume {
 		}
 	}
 	if b.waitsForReadyAnnotation() {
-		volumes = append(volumes, AnnotationVolume(downwardAPIVolume, readyAnnotationFile, layout.AnnotationReady))
+		volumes = append(volumes, AnnotationVolume(downwardAPIVolume, readyAnnotationFile, crds.AnnotationReady))
 	}
 	if slices.ContainsFunc(b.Spec.Sidecars, func(s crds.Sidecar) bool { return s.Script != "" }) {
 		volumes = append(volumes, EmptyDir(sidecarScriptsVolume))

@@ -101,12 +101,6 @@ func PodFailed(pod *corev1.Pod) bool {
 	return firstFailedStep(pod) != nil
 }
 
-// StepFailed reports whether a step exited with an error or was OOM-killed. An OOM kill counts even
-// with exit code 0, because the kernel may have killed a child process.
-func StepFailed(terminated *corev1.ContainerStateTerminated) bool {
-	return terminated != nil && (terminated.ExitCode != 0 || terminated.Reason == ReasonOOMKilled)
-}
-
 // FinishedAt returns when the last step terminated, or the zero time if that is unknown.
 func FinishedAt(pod *corev1.Pod) time.Time {
 	var last time.Time
@@ -177,7 +171,7 @@ func describeFirstFailedContainer(statuses []corev1.ContainerStatus, oomReason, 
 		}
 	}
 	for _, status := range statuses {
-		if StepFailed(status.State.Terminated) {
+		if crds.StepFailed(status.State.Terminated) {
 			return failedReason, ExitMessage(status), true
 		}
 	}

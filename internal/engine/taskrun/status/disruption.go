@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
 )
 
 // A container runtime reports reasonRuntimeLost, with exit code 255, for a container that it did not
@@ -51,7 +53,7 @@ func stepFailedByItself(pod *corev1.Pod) bool {
 // count if the kubelet stopped the pod, because it then means that the container never started.
 func LostContainer(pod *corev1.Pod) bool {
 	for _, status := range slices.Concat(InitContainerStatuses(pod), stepStatuses(pod)) {
-		if t := status.State.Terminated; StepFailed(t) {
+		if t := status.State.Terminated; crds.StepFailed(t) {
 			return t.Reason == reasonRuntimeLost || t.Reason == reasonNotFound && pod.Status.Reason == ""
 		}
 	}

@@ -42,8 +42,12 @@ func terminatedByKubelet(pod *corev1.Pod) bool {
 }
 
 func firstFailedStep(pod *corev1.Pod) *corev1.ContainerStateTerminated {
-	status, _ := find(stepStatuses(pod), func(s corev1.ContainerStatus) bool { return StepFailed(s.State.Terminated) })
+	status, _ := findFailedStep(pod)
 	return status.State.Terminated
+}
+
+func findFailedStep(pod *corev1.Pod) (_ corev1.ContainerStatus, found bool) {
+	return find(stepStatuses(pod), func(s corev1.ContainerStatus) bool { return crds.StepFailed(s.State.Terminated) })
 }
 
 // ExitCodeKilled is the exit code of a container that received SIGKILL.
@@ -53,7 +57,7 @@ const ExitCodeKilled = 137
 // entrypoint nor the pod's status says why. Otherwise it returns "". Such a step probably ran out of memory: under the systemd cgroup
 // driver, the cgroup can vanish before containerd has read its OOM counter.
 func UnexplainedKill(pod *corev1.Pod) string {
-	status, failed := find(stepStatuses(pod), func(s corev1.ContainerStatus) bool { return StepFailed(s.State.Terminated) })
+	status, failed := findFailedStep(pod)
 	if !failed || pod.Status.Reason != "" && !HasStopDeadline(pod) { // the controller itself stops the pod after such a kill
 		return ""
 	}

@@ -130,7 +130,7 @@ func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
 	return describeFirstFailedContainer(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
 }
 
-func hasReadyAnnotation(pod *corev1.Pod) bool { return pod.Annotations[layout.AnnotationReady] != "" }
+func hasReadyAnnotation(pod *corev1.Pod) bool { return pod.Annotations[crds.AnnotationReady] != "" }
 
 // NeedsReadyAnnotation reports whether the controller should now set the pod's ready annotation: it
 // is not set yet, and every declared or injected sidecar is ready or has finished.

@@ -48,7 +48,7 @@ func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.T
 	status.Steps = raw.addToStepStates(status.TaskSpec, status.Steps)
 	status.Results, status.Artifacts = parsed.results, raw.artifacts
 	if len(raw.edits) > 0 {
-		status.Annotations = pure.Merged(status.Annotations, map[string]string{crds.StatusEdits: strings.Join(raw.edits, "\n")})
+		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusEdits: strings.Join(raw.edits, "\n")})
 	}
 	return status, cmp.Or(truncatedResultsFailure(pod, status.TaskSpec, raw), parsed.asFailure(resultsSidecarMaxSize(pod)))
 }

@@ -24,7 +24,7 @@ func Source(run *crds.TaskRun, c Config) (ref types.NamespacedName, failed *fail
 		return ref, nil
 	case run.Spec.TaskSpec != nil:
 		return ref, failure.Invalid("spec.taskRef and spec.taskSpec are mutually exclusive: remove one of them")
-	case task.Resolver == resolution.ClusterResolver && task.Name == "":
+	case task.Resolver == crds.ResolverCluster && task.Name == "":
 		ref, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace)
 		if err == nil {
 			err = resolution.Within(c.Namespace, ref)
@@ -58,7 +58,7 @@ func Name(run *crds.TaskRun) string {
 	case ref.Resolver == "":
 		return ref.Name
 	}
-	if key, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace); err == nil && ref.Resolver == resolution.ClusterResolver {
+	if key, err := resolution.Cluster(resolverRef(run), crds.KindTask, run.Namespace); err == nil && ref.Resolver == crds.ResolverCluster {
 		return key.Name
 	}
 	return cmp.Or(run.Labels[crds.LabelTask], run.Name) // the controller sets this label after a resolver has returned the Task

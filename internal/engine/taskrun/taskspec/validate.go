@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/childname"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/variables"
 )
@@ -67,8 +67,8 @@ func checkRun(run *crds.TaskRun, c Config) *failure.Error {
 	if failed := joinErrors(validation.RunningTaskRun(run, c.Validation)); failed != nil {
 		return failed
 	}
-	if n := len(Name(run)); n > pure.MaxName { // a Task from a resolver can have a name that is too long for a label
-		return failure.Invalid("the Task's name has %d characters but is used as a label value, which allows %d: shorten it", n, pure.MaxName)
+	if n := len(Name(run)); n > childname.MaxLength { // a Task from a resolver can have a name that is too long for a label
+		return failure.Invalid("the Task's name has %d characters but is used as a label value, which allows %d: shorten it", n, childname.MaxLength)
 	}
 	return nil
 }

@@ -20,7 +20,8 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/engine/coschedule"
+	"millrace/internal/engine/placement"
+	"millrace/internal/engine/waitingpod"
 	"millrace/reconcile"
 	"millrace/wire"
 	"millrace/workqueue"
@@ -40,7 +41,7 @@ func upcoming(name string, after ...string) Upcoming {
 func childMeta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Namespace: "ci", Name: name, UID: types.UID(name), CreationTimestamp: metav1.Now(),
-		Labels:          map[string]string{labelPipelineRun: "run", labelPipelineRunUID: "run-uid"},
+		Labels:          map[string]string{crds.LabelPipelineRun: "run", crds.LabelPipelineRunUID: "run-uid"},
 		OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindPipelineRun, Name: "run", UID: "run-uid", Controller: new(true)}},
 	}
 }
@@ -55,7 +56,7 @@ type option = func(*corev1.Pod)
 
 func waitingPod(taskRun string, options ...option) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: childMeta(taskRun + "-pod"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-s"}}}}
-	pod.Labels[labelTaskRun], pod.Labels[crds.LabelWaiting] = taskRun, "true"
+	pod.Labels[crds.LabelTaskRun], pod.Labels[crds.LabelWaiting] = taskRun, "true"
 	for _, o := range options {
 		o(pod)
 	}
@@ -65,15 +66,15 @@ func waitingPod(taskRun string, options ...option) *corev1.Pod {
 // realPod returns an ordinary pod owned by a TaskRun. It also has the label of prestarted pods, because a pod can inherit that from its run.
 func realPod(taskRun string, options ...option) *corev1.Pod {
 	pod := waitingPod(taskRun, options...)
-	pod.Labels[labelTaskRunUID] = taskRun
+	pod.Labels[crds.LabelTaskRunUID] = taskRun
 	pod.OwnerReferences = []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: taskRun, UID: types.UID(taskRun), Controller: new(true)}}
 	return pod
 }
 
-func inGroup(p *corev1.Pod)  { p.Labels[coschedule.LabelGroup] = "g" }
-func assisted(p *corev1.Pod) { p.Annotations = map[string]string{coschedule.AnnotationAssistant: "a"} }
+func inGroup(p *corev1.Pod)  { p.Labels[placement.LabelGroup] = "g" }
+func assisted(p *corev1.Pod) { p.Annotations = map[string]string{placement.AnnotationAssistant: "a"} }
 func ofOtherRun(p *corev1.Pod) {
-	p.Labels[labelPipelineRun], p.Labels[labelPipelineRunUID] = "other", "other-uid"
+	p.Labels[crds.LabelPipelineRun], p.Labels[crds.LabelPipelineRunUID] = "other", "other-uid"
 }
 func usesCPU(p *corev1.Pod) {
 	p.Spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1")}
@@ -107,9 +108,9 @@ func rejectedBy(node, reason string) option {
 	}
 }
 
-// A fixture is a Manager with real caches and a fake Client. It logs API calls, enqueued keys and outcomes.
+// A harness is a Manager with real caches and a fake Client. It logs API calls, enqueued keys and outcomes.
 // Writes do not reach the caches unless the test stores them.
-type fixture struct {
+type harness struct {
 	*Manager
 
 	t       *testing.T
@@ -123,10 +124,10 @@ type fixture struct {
 	admission []option // mutations that a dry-run create applies to the pod
 }
 
-func withFixture(t *testing.T, test func(*fixture)) {
+func withFixture(t *testing.T, test func(*harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &fixture{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
+		r := &harness{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
 		r.Manager = New(Parts{
 			Pods: indexer.New("pods"), TaskRuns: indexer.New("taskruns"), PipelineRuns: indexer.New("pipelineruns"),
 			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r, Recorder: r,
@@ -135,19 +136,19 @@ func withFixture(t *testing.T, test func(*fixture)) {
 				pod.OwnerReferences = nil
 				return pod, nil
 			},
-			Count: func(o Outcome) { r.logf("%s", o) },
+			Count: func(o waitingpod.Outcome) { r.logf("%s", o) },
 		})
 		r.apply(fifo.Updated, r.run)
 		test(r)
 	})
 }
 
-func (r *fixture) logf(format string, args ...any) {
+func (r *harness) logf(format string, args ...any) {
 	r.log = append(r.log, fmt.Sprintf(format, args...))
 }
 
 // expect checks and clears the log.
-func (r *fixture) expect(want string) {
+func (r *harness) expect(want string) {
 	r.t.Helper()
 	if got := strings.Join(r.log, ", "); got != want {
 		r.t.Errorf("got %q, want %q", got, want)
@@ -156,7 +157,7 @@ func (r *fixture) expect(want string) {
 }
 
 // cache stores an object as an informer would, and returns the resulting cache change. Pods are encoded as protobuf.
-func (r *fixture) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
+func (r *harness) cache(event fifo.DeltaType, object metav1.Object) indexer.Change {
 	r.version++
 	object.SetResourceVersion(strconv.Itoa(r.version))
 	cache, format, facets, raw := r.parts.TaskRuns, wire.JSON, []wire.Facet{r.caches.runStatus, r.caches.runReason}, must(json.Marshal(object))
@@ -172,7 +173,7 @@ func (r *fixture) cache(event fifo.DeltaType, object metav1.Object) indexer.Chan
 }
 
 // apply caches an object and calls its handler.
-func (r *fixture) apply(event fifo.DeltaType, object metav1.Object) {
+func (r *harness) apply(event fifo.DeltaType, object metav1.Object) {
 	switch change := r.cache(event, object); object.(type) {
 	case *corev1.Pod:
 		r.HandlePod(change)
@@ -182,7 +183,7 @@ func (r *fixture) apply(event fifo.DeltaType, object metav1.Object) {
 }
 
 // sync calls Manager.Sync from within a reconcile, as the controller does, and returns the requeue delay.
-func (r *fixture) sync(upcoming ...Upcoming) time.Duration {
+func (r *harness) sync(upcoming ...Upcoming) time.Duration {
 	return must(r.Wrap(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
 		requeue, err := r.Sync(ctx, r.run, upcoming)
 		return reconcile.Result{RequeueAfter: requeue}, err
@@ -190,7 +191,7 @@ func (r *fixture) sync(upcoming ...Upcoming) time.Duration {
 }
 
 // failReconcile simulates a PipelineRun reconcile that fails before it calls Manager.Sync.
-func (r *fixture) failReconcile() {
+func (r *harness) failReconcile() {
 	failure := errors.New("the reconcile failed")
 	fail := func(context.Context, types.NamespacedName) (reconcile.Result, error) {
 		return reconcile.Result{}, failure
@@ -200,7 +201,7 @@ func (r *fixture) failReconcile() {
 	}
 }
 
-func (r *fixture) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev1.Pod, error) {
+func (r *harness) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*corev1.Pod, error) {
 	if !metav1.IsControlledBy(pod, r.run) {
 		r.t.Errorf("the pod's owners are %v", pod.OwnerReferences)
 	}
@@ -218,28 +219,28 @@ func (r *fixture) CreatePod(_ context.Context, pod *corev1.Pod, dryRun bool) (*c
 	return pod, r.apiErr
 }
 
-func (r *fixture) DeletePod(_ context.Context, pod *corev1.Pod) error {
+func (r *harness) DeletePod(_ context.Context, pod *corev1.Pod) error {
 	r.logf("delete %s", pod.Name)
 	return r.apiErr
 }
 
-func (r *fixture) GetClaim(_ context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
+func (r *harness) GetClaim(_ context.Context, key types.NamespacedName) (*corev1.PersistentVolumeClaim, error) {
 	r.logf("get %s", key.Name)
 	return &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{AccessModes: []corev1.PersistentVolumeAccessMode{r.access}}}, nil
 }
 
-func (r *fixture) ReadInputs(_ context.Context, admitted *corev1.Pod) (Inputs, error) {
+func (r *harness) ReadInputs(_ context.Context, admitted *corev1.Pod) (Inputs, error) {
 	if source := unverifiableSource(&admitted.Spec); source != "" {
 		return nil, fmt.Errorf("%w: %s", ErrUnverifiable, source)
 	}
 	return Inputs{"Secret/login": "7"}, nil
 }
 
-func (r *fixture) Event(_ runtime.Object, _, reason, message string) {
+func (r *harness) Event(_ runtime.Object, _, reason, message string) {
 	r.logf("%s: %s", reason, message)
 }
 
-type loggingQueue struct{ *fixture }
+type loggingQueue struct{ *harness }
 
 func (q loggingQueue) Add(key types.NamespacedName, _ workqueue.Cause) {
 	q.logf("enqueue %s", key.Name)
