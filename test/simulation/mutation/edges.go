@@ -15,14 +15,14 @@ func edgeMutations() []Mutation {
 		{ // I6b allows one reconcile for each TaskRun that a quota rejects.
 			Name: "busy-over-quota", Description: "a run that a quota blocks is also reconciled between its tries", CaughtBy: "I6b",
 			Dir: "internal/engine/pipelinerun", Plans: workloadOnly(simulation.PartialMatrix),
-			Old: `	p, untrusted := r.newPass(key)
+			Old: `	p, bypassCache := r.newPass(key)
 `,
 			New: `	idle := mutationFirstValue([2]any{r, key}, new(int))
 	if mutated("busy-over-quota") && *idle > 0 {
 		*idle--
 		return reconcile.Result{RequeueAfter: time.Second / 4}, nil
 	}
-	p, untrusted := r.newPass(key)
+	p, bypassCache := r.newPass(key)
 	defer func() { *idle = 2 * len(p.Rejected) }()
 `,
 		},
