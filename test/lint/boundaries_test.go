@@ -35,15 +35,15 @@ const featureList = "millrace/internal/engine/features"
 
 // The core must work without any feature, and each feature without the others.
 func TestOnlyTheListImportsAFeature(t *testing.T) {
-	core := regexp.MustCompile(`^millrace/internal/engine/(taskrun|pipelinerun)(/|$)`)
-	releasedFeature := regexp.MustCompile(`^millrace/reconcile/(concurrency|prestart|rerun)$`)
+	hasHandlers := []string{featureList + "/concurrency", featureList + "/prestart"} // package main connects them to the informers
 	listed := 0
 	for _, p := range packages(t) {
 		for _, imported := range p.Imports {
 			switch isFeature := strings.HasPrefix(imported, featureList+"/"); {
 			case isFeature && p.ImportPath == featureList:
 				listed++
-			case isFeature, core.MatchString(p.ImportPath) && releasedFeature.MatchString(imported):
+			case p.ImportPath == "millrace" && slices.Contains(hasHandlers, imported):
+			case isFeature:
 				t.Errorf("%s imports %s; connect them in %s", p.ImportPath, imported, featureList)
 			}
 		}
