@@ -75,7 +75,7 @@ linters:
       rules:
         forbidden-imports:
           list-mode: lax
-          files: ["$all", "!**/test/oracle/**", "!**/crcache/**", "!**/bench/manager/**"]
+          files: ["$all", "!**/test/oracle/**", "!**/crcache/**", "!**/bench/manager/**", "!**/bench/controllers/**"]
           deny:
             - {pkg: k8s.io/client-go/tools/cache, desc: "use Millrace's reflector, fifo and indexer"}
             - {pkg: k8s.io/client-go/util/workqueue, desc: "use Millrace's workqueue"}

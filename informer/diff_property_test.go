@@ -44,10 +44,11 @@ func (s *shape) goType() reflect.Type {
 	var fields []reflect.StructField
 	for _, f := range s.fields {
 		if f.declared {
-			fields = append(fields, reflect.StructField{Name: strings.ToUpper(f.name), Type: f.goType(), Tag: reflect.StructTag(`json:"` + f.name + f.options + `"`)})
+			tag := reflect.StructTag(`json:"` + f.name + f.options + `"`)
+			fields = append(fields, reflect.StructField{Name: strings.ToUpper(f.name), Type: f.goType(), Tag: tag})
 		}
 	}
-	switch s.kind { //nolint:exhaustive // a shape has no other kind
+	switch s.kind {
 	case reflect.Struct:
 		return reflect.StructOf(fields)
 	case reflect.Pointer:
@@ -72,7 +73,7 @@ func (s *shape) randomValue(r *rand.Rand) any {
 		}
 		return fields
 	}
-	switch s.kind { //nolint:exhaustive // a shape has no other kind
+	switch s.kind {
 	case reflect.Int:
 		return r.IntN(3)
 	case reflect.Map:

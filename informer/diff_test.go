@@ -101,7 +101,7 @@ func TestPatchKeepsFieldsThatTheTypeLacks(t *testing.T) {
 			g.Spec.Parts = []part{{Name: "b", Image: "j"}, {Name: "c"}, {Name: "a"}}
 		}},
 		{"struct in an item", `parts: [{scale: {min: 1, x: 1}}]`, `parts: [{scale: {min: 0, x: 1}}]`, func(g *partialGadget) { g.Spec.Parts[0].Scale.Min = 0 }},
-		{"replaced item without other fields", `parts: [{name: a, image: ""}]`, `parts: [{name: c}]`, func(g *partialGadget) { g.Spec.Parts[0] = part{Name: "c"} }},
+		{"replaced known item", `parts: [{name: a, image: ""}]`, `parts: [{name: c}]`, func(g *partialGadget) { g.Spec.Parts[0] = part{Name: "c"} }},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

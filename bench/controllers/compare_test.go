@@ -129,7 +129,8 @@ func (s *side) informerController(p pair) func(context.Context, *rest.Config) er
 			s.countReconcile()
 			return p.ours(ctx, all, w)
 		}, reconcile.PoolConfig{}).Owns(all.configMaps)
-		all.secrets.Handle(ourhandler.EnqueueMapped("secrets", controller.Queue(), func(c indexer.Change) []client.ObjectKey { return []client.ObjectKey{c.Key} }))
+		sameName := func(c indexer.Change) []client.ObjectKey { return []client.ObjectKey{c.Key} }
+		all.secrets.Handle(ourhandler.EnqueueMapped("secrets", controller.Queue(), sameName))
 		return group.Run(ctx)
 	}
 }

@@ -192,7 +192,7 @@ func (v *Volumes) isMounted(ctx context.Context, claim string) bool {
 // setOwners gives a PVC the owners and labels in meta, and removes the dropped owners. Other owners stay. The resourceVersion in meta
 // is a precondition, unless it is empty.
 func (v *Volumes) setOwners(ctx context.Context, claim string, meta metav1.ObjectMeta, dropped ...metav1.OwnerReference) error {
-	var owners []any
+	owners := make([]any, 0, len(meta.OwnerReferences)+len(dropped))
 	for _, owner := range meta.OwnerReferences {
 		owners = append(owners, owner)
 	}

@@ -83,7 +83,7 @@ func (w *world) doPrestart(command transcript.Command) error {
 		pod, inputs, err = w.buildWaitingPod(run)
 	}
 	switch after := fixture.Must(yaml.Marshal(run)); {
-	case errors.Is(err, ErrUnverifiable):
+	case IsUnverifiable(err):
 		w.Printf("the task cannot be prestarted, because %v", err)
 		return nil
 	case err != nil:

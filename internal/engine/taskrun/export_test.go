@@ -16,8 +16,8 @@ var (
 	AllFeatures []Feature
 	// WaitingPod returns the result of prestart.Pod, and the value of its annotation crds.AnnotationPodInputs.
 	WaitingPod func(context.Context, *Reconciler, rest.Interface, *crds.TaskRun) (pod *corev1.Pod, inputs string, err error)
-	// ErrUnverifiable is prestart.ErrUnverifiable.
-	ErrUnverifiable error
+	// IsUnverifiable reports whether an error is prestart.ErrUnverifiable.
+	IsUnverifiable func(error) bool
 	// QueuedNote is the note of a run that waits in its concurrency group.
 	QueuedNote any
 )

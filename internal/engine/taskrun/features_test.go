@@ -2,6 +2,7 @@ package taskrun_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"testing"
 
@@ -18,7 +19,7 @@ import (
 func TestMain(m *testing.M) {
 	taskrun.AllFeatures = features.ForTaskRuns(features.Parts{})
 	taskrun.WaitingPod = waitingPod
-	taskrun.ErrUnverifiable = prestart.ErrUnverifiable
+	taskrun.IsUnverifiable = func(err error) bool { return errors.Is(err, prestart.ErrUnverifiable) }
 	taskrun.QueuedNote = &concurrency.Wait{Message: "queued"}
 	os.Exit(m.Run())
 }
