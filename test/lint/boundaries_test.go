@@ -9,7 +9,7 @@ import (
 )
 
 // planning matches the packages that hold the reconcilers' pure decision logic, which must not do I/O.
-var planning = regexp.MustCompile(`^millrace/internal/(rerunplan|engine/((taskrun|pipelinerun)/.*|childname|legacy|lostfiles|placement|rejection|timing))$`)
+var planning = regexp.MustCompile(`^millrace/internal/engine/((taskrun|pipelinerun)/.*|childname|legacy|lostfiles|placement|rejection|rerunplan|timing)$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
 var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|imagelookup|registry)|` +

@@ -15,7 +15,7 @@ import (
 	"millrace/internal/api/graph"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 )
 
 // A pipeline builds the tasks of one PipelineRun.

@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/config"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 )
 
 const (

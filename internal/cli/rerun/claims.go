@@ -13,8 +13,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/engine/placement"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/variables"
-	"millrace/internal/rerunplan"
 )
 
 func hasVariables(s string) bool { return strings.Contains(s, "$(") }

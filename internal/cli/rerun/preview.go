@@ -25,9 +25,9 @@ import (
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/objectstate"
-	"millrace/internal/rerunplan"
 	"millrace/reconcile/call"
 )
 

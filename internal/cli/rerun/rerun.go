@@ -1,5 +1,5 @@
 // Package rerun previews and creates a copy of a PipelineRun, for `millrace rerun`.
-// Package internal/rerunplan decides what the copy can reuse.
+// Package internal/engine/rerunplan decides what the copy can reuse.
 package rerun
 
 import (
@@ -18,8 +18,8 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/origin"
-	"millrace/internal/rerunplan"
 	"millrace/reconcile/call"
 )
 

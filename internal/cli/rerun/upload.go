@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 )
 
 // uploadedWorkspaces returns the bindings of the workspaces to which the command "millrace run" uploaded local files.

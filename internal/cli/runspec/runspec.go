@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 )
 
 // A Run is a *crds.PipelineRun or a *crds.TaskRun.

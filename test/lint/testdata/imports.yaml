@@ -99,10 +99,9 @@ internal/engine/features/memory: [crds, internal/engine/features/reserve, intern
 internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes,
   internal/engine/controls, internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun, internal/engine/pipelinerun/children,
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/taskrun, internal/engine/taskrun/failure,
-  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing, internal/rerunplan,
-  test/util/fixture]
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/rerunplan, internal/engine/taskrun,
+  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing, test/util/fixture]
 internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
   test/util/fixture]
 internal/engine/features/restores: [crds, internal/base/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,
@@ -184,9 +183,9 @@ internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/r
 internal/engine/features/rerun: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/pac,
   internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
-  internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/runclient, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, internal/rerunplan, reconcile/call]
+  internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/runclient,
+  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, reconcile/call]
 internal/engine/resolution: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/velero,
   internal/base/yamlread, internal/engine/variables, internal/origin]
 internal/engine/retrywait: [crds, internal/base/collect]
@@ -269,7 +268,7 @@ internal/cli/definitions: [crds, internal/api/validation, internal/base/collect,
   internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec, internal/base/collect,
   internal/base/externalqueue, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
-  internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/retrywait, internal/rerunplan, internal/retrymemory, internal/stepusage,
+  internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/retrymemory, internal/stepusage,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
@@ -293,16 +292,16 @@ internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/
   internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/engine/placement,
   internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
-  internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/resolution, internal/remote/resolver,
-  internal/remote/resolver/git, internal/rerunplan, test/util/golden, test/util/require, test/util/testserver]
+  internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/rerunplan, internal/engine/resolution,
+  internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/utf8text, internal/base/yamlread, internal/cli/git, internal/cli/worktree]
 internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/mounted, internal/base/pac,
   internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/engine/pipelinerun, internal/engine/pipelinerun/runinfo,
-  internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/objectstate, internal/origin, internal/rerunplan, reconcile/call,
-  test/util/reconciletest, test/util/require, test/util/testserver]
+  internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/variables, internal/objectstate, internal/origin,
+  reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec, internal/cli/settings,
   internal/controller/config/option]
-internal/cli/runspec: [crds, internal/base/collect, internal/rerunplan]
+internal/cli/runspec: [crds, internal/base/collect, internal/engine/rerunplan]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
@@ -370,8 +369,8 @@ internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, 
   test/util/require, test/util/tracetest, wire, workqueue]
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
 internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, test/util/require]
-internal/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted, internal/base/pac,
-  internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables, test/util/require]
+internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
+  internal/base/pac, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,

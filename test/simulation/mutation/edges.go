@@ -44,13 +44,13 @@ func edgeMutations() []Mutation {
 		},
 		{ // I19 allows a new PVC if each task that succeeded runs again.
 			Name: "new-pvc-for-one-task", Description: "a rerun that reuses only one task gets a new PVC", CaughtBy: "I19",
-			Dir: "internal/rerunplan", Plans: history(3),
+			Dir: "internal/engine/rerunplan", Plans: history(3),
 			Old: `if !claim.uploaded && !v.reusedTasksUse(claim) {`,
 			New: `if !claim.uploaded && !v.reusedTasksUse(claim) || mutated("new-pvc-for-one-task") && len(plan.Reused) == 1 {`,
 		},
 		{ // I33 allows the refusal of a rerun whose source was refused.
 			Name: "second-rerun-refused", Description: "a rerun is refused because its source was a rerun", CaughtBy: "I33",
-			Dir: "internal/rerunplan", Plans: history(115),
+			Dir: "internal/engine/rerunplan", Plans: history(115),
 			Old: `len(source.Status.ChildReferences) == 0 && !IsRerun(source):`,
 			New: `len(source.Status.ChildReferences) == 0 && !IsRerun(source),
 		source.Annotations[crds.AnnotationRerunOf] != "" && mutated("second-rerun-refused"):`,

@@ -22,25 +22,25 @@ func rerunMutations() []Mutation {
 		},
 		{
 			Name: "repeat-after-ignored", Description: "a rerun repeats the tasks that follow an ignored failure", CaughtBy: "I19",
-			Dir: "internal/rerunplan", Plans: workloadOnly(simulation.Features),
+			Dir: "internal/engine/rerunplan", Plans: workloadOnly(simulation.Features),
 			Old: `len(kept) > 0 {`,
 			New: `len(kept) > 0 && !(mutated("repeat-after-ignored") &&
 	slices.ContainsFunc(t.Needs, func(i int) bool { return len(tasks[i].failedChildren) > 0 })) {`,
 		},
 		{
 			Name: "repeat-deleted", Description: "a rerun does not report that it repeats a task whose TaskRun was deleted", CaughtBy: "I19",
-			Dir: "internal/rerunplan", Plans: workloadOnly(simulation.Features),
+			Dir: "internal/engine/rerunplan", Plans: workloadOnly(simulation.Features),
 			Old: `t.setActionf(Repeat, "its %s %s has been deleted`,
 			New: `t.setActionf(map[bool]Action{false: Repeat, true: Run}[mutated("repeat-deleted")], "its %s %s has been deleted`,
 		},
 		{
 			Name: "repeat-nested", Description: "a rerun does not report the tasks that it repeats in a nested pipeline", CaughtBy: "I19",
-			Dir: "internal/rerunplan", Plans: workloadOnly(simulation.Features),
+			Dir: "internal/engine/rerunplan", Plans: workloadOnly(simulation.Features),
 			Old: `if len(t.nestedTasksToRepeat) > 0 {`, New: `if len(t.nestedTasksToRepeat) > 0 && !mutated("repeat-nested") {`,
 		},
 		{
 			Name: "copy-reuses", Description: "a copy of a rerun also reuses earlier results", CaughtBy: "I19",
-			Dir: "internal/rerunplan", Plans: workloadOnly(simulation.Features),
+			Dir: "internal/engine/rerunplan", Plans: workloadOnly(simulation.Features),
 			Old: `reuseRequesterName(run) == run.Name`, New: `(reuseRequesterName(run) == run.Name || reuseRequesterName(run) != "" && mutated("copy-reuses"))`,
 		},
 	}

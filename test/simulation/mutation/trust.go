@@ -9,17 +9,17 @@ func trustMutations() []Mutation {
 	return []Mutation{
 		{
 			Name: "any-volume-reused", Description: "a retest reuses files in a volume that other runs can change", CaughtBy: "I33",
-			Dir: "internal/rerunplan", Plans: history(4),
+			Dir: "internal/engine/rerunplan", Plans: history(4),
 			Old: `case !e.reused, vol.isPrivate(),`, New: `case mutated("any-volume-reused"), !e.reused, vol.isPrivate(),`,
 		},
 		{
 			Name: "leftovers-reused", Description: "a retest finds what its failed task wrote", CaughtBy: "I33",
-			Dir: "internal/rerunplan", Plans: history(1),
+			Dir: "internal/engine/rerunplan", Plans: history(1),
 			Old: `v.leftovers(claim),`, New: `map[bool]string{false: v.leftovers(claim)}[mutated("leftovers-reused")],`,
 		},
 		{
 			Name: "changed-secret-reused", Description: "a retest reuses a task whose settings have changed", CaughtBy: "I33",
-			Dir: "internal/rerunplan", Plans: history(27),
+			Dir: "internal/engine/rerunplan", Plans: history(27),
 			Old: `case now != before:`, New: `case now != before && !mutated("changed-secret-reused"):`,
 		},
 		{
@@ -29,7 +29,7 @@ func trustMutations() []Mutation {
 		},
 		{
 			Name: "rerun-refused", Description: "a rerun is refused although its source is whole", CaughtBy: "I33",
-			Dir: "internal/rerunplan", Plans: history(4),
+			Dir: "internal/engine/rerunplan", Plans: history(4),
 			Old: `case !source.IsDone():`, New: `case !source.IsDone(), mutated("rerun-refused"):`,
 		},
 		{
@@ -39,7 +39,7 @@ func trustMutations() []Mutation {
 		},
 		{
 			Name: "own-pvc-distrusted", Description: "a retest never reuses the files in its source's PVC", CaughtBy: "I35",
-			Dir: "internal/rerunplan", Plans: history(3),
+			Dir: "internal/engine/rerunplan", Plans: history(3),
 			Old: `v.isOwnClaim(vol):`, New: `v.isOwnClaim(vol) && !mutated("own-pvc-distrusted"):`,
 		},
 	}

@@ -15,7 +15,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/runstatus"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 )
 
 // contents describes what a run's registry workspaces contain at one point in the pipeline, such as the start of a task.

@@ -12,8 +12,8 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/rerunplan"
 )
 
 // A snapshot holds what a rerun copies from its source run. It is taken once, before the rerun

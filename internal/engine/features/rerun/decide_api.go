@@ -16,9 +16,9 @@ import (
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/placement"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/objectstate"
-	"millrace/internal/rerunplan"
 )
 
 // A decision is what a run takes from its source, whether it is a rerun or has a reuse key.

@@ -17,9 +17,9 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/origin"
-	"millrace/internal/rerunplan"
 )
 
 // This file implements crds.AnnotationReuseKey. It differs from a rerun in three ways. The run executes its own pipeline

@@ -15,7 +15,7 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/base/pac"
 	"millrace/internal/engine/pipelinerun"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 	"millrace/reconcile/call"
 )
 

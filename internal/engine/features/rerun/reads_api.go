@@ -14,12 +14,12 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun"
 	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/objectstate"
 	"millrace/internal/origin"
-	"millrace/internal/rerunplan"
 )
 
 // This file records in crds.StatusReads what a child run reads. The status write that precedes its pod or its children stores the record.

@@ -18,9 +18,9 @@ import (
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/origin"
-	"millrace/internal/rerunplan"
 	"millrace/reconcile/call"
 )
 

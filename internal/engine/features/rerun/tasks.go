@@ -18,7 +18,7 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/runstatus"
-	"millrace/internal/rerunplan"
+	"millrace/internal/engine/rerunplan"
 )
 
 // loadRerun reads from a run's status which children of the earlier run are reused. The DAG's note is that rerunplan.Plan.
