@@ -14,10 +14,10 @@ import (
 // attachRecords adds the handlers that record what a reconciler cannot read from a cache later, such as the last state of
 // a deleted pod, and those that free the records. They run on every replica, so that a standby has the records when it takes over.
 func (a *app) attachRecords() {
-	a.pipelineRuns.Handlers = handlers{a.recordChildExists(crds.KindPipelineRun), a.forgetCompletedPipelineRun}
-	a.taskRuns.Handlers = handlers{a.recordChildExists(crds.KindTaskRun), a.forgetCompletedTaskRun}
-	a.customRuns.Handlers = handlers{a.recordChildExists(crds.KindCustomRun)}
-	a.pods.Handlers = handlers{handler.When(deleted, a.recordDeletedPod)}
+	a.pipelineRuns.EveryReplicaHandlers = handlers{a.recordChildExists(crds.KindPipelineRun), a.forgetCompletedPipelineRun}
+	a.taskRuns.EveryReplicaHandlers = handlers{a.recordChildExists(crds.KindTaskRun), a.forgetCompletedTaskRun}
+	a.customRuns.EveryReplicaHandlers = handlers{a.recordChildExists(crds.KindCustomRun)}
+	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
 }
 
 // recordDeletedPod passes a pod's last state to the reconciler, which would otherwise miss a pod

@@ -125,7 +125,7 @@ const (
 	StatusWrites = "millrace.dev/writes"
 )
 
-// Package pipelinerun writes and reads these keys on runs with AnnotationReuseKey.
+// Package features/rerun writes and reads these keys on runs with AnnotationReuseKey.
 const (
 	LabelReuse            = "millrace.dev/reuse"        // a digest of the key, by which later runs find this one
 	AnnotationContinuedBy = "millrace.dev/continued-by" // this run's UID, then "/NAME/UID" of the one run that may continue it
@@ -331,7 +331,7 @@ const (
 	// "millrace rerun" writes it, and package origin reads it.
 	AnnotationCopied = "millrace.dev/copied"
 	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
-	// so a copy of that run does not. Package pipelinerun writes it, and package rerun reads it.
+	// so a copy of that run does not. Package features/rerun writes it, and package rerunplan reads it.
 	AnnotationReuseRequest = "millrace.dev/reuse-request"
 	// AnnotationSeveralPVCs is neither written nor read, but runs that an older release created may have it.
 	AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
@@ -378,7 +378,7 @@ const (
 	StatusBindingDefaults = "millrace.dev/binding-defaults."
 )
 
-// Packages rerun and pipelinerun write and read these status annotations.
+// Packages features/rerun, rerunplan and pipelinerun write and read these status annotations.
 const (
 	StatusOrigin          = "millrace.dev/origin"            // NAME/UID of the first run in a series of reruns; also read by package prune
 	StatusReused          = "millrace.dev/reused"            // the child runs that the rerun reuses, as JSON

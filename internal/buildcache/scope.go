@@ -6,9 +6,6 @@ import (
 	"millrace/internal/origin"
 )
 
-// A Kind says where the code of a run comes from.
-type Kind = origin.Kind
-
 // The kinds of Scope. A run of the kind Unknown saves nothing.
 const (
 	Branch      = origin.Branch
@@ -19,10 +16,10 @@ const (
 
 // A Scope is a set of runs that trust each other's caches. The record stores it.
 type Scope struct {
-	Project string `json:"project,omitempty"` // the Repository of Pipelines-as-Code
-	Kind    Kind   `json:"kind,omitempty"`
-	Name    string `json:"name,omitempty"`
-	Target  string `json:"target,omitempty"` // the branch to restore, if the scope has no cache
+	Project string      `json:"project,omitempty"` // the Repository of Pipelines-as-Code
+	Kind    origin.Kind `json:"kind,omitempty"`
+	Name    string      `json:"name,omitempty"`
+	Target  string      `json:"target,omitempty"` // the branch to restore, if the scope has no cache
 }
 
 // ScopeOf returns the scope of the runs with this origin. The record stores a tag, and a pull request that

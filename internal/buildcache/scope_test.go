@@ -11,7 +11,7 @@ import (
 func TestRunWritesItsOwnScopeAndReadsOnlyMoreTrustedOnes(t *testing.T) {
 	record := recordWith(t, mainBranch, Scope{Project: "app", Kind: Branch, Name: "next"}, Scope{"app", PullRequest, "1 (fix)", "main"},
 		Scope{Project: "app", Kind: Branch, Name: "refs/tags/v1"}, Scope{Kind: Branch, Name: "pr-7"})
-	from := func(project string, kind Kind, name, target, untrusted string) origin.Origin {
+	from := func(project string, kind origin.Kind, name, target, untrusted string) origin.Origin {
 		return origin.Origin{Source: origin.Source{Project: project, Kind: kind, Name: name, Target: target}, Untrusted: untrusted}
 	}
 	for want, o := range map[string]origin.Origin{

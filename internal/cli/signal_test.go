@@ -57,7 +57,7 @@ func createPods(ctx context.Context, group *errgroup.Group, s *manager.Scope) fu
 	informer.FIFO = fifo.New(informer.Indexer, fifo.Config{})
 	informer.Reflector = reflector.New(s.API.Tekton, crds.ResourceTaskRuns, informer.FIFO, reflector.Config{})
 	s.AddInformer(informer, s.InformerHooks(crds.ResourceTaskRuns))
-	informer.Handlers = append(informer.Handlers, handler.Enqueue(crds.ResourceTaskRuns, queue))
+	informer.EveryReplicaHandlers = append(informer.EveryReplicaHandlers, handler.Enqueue(crds.ResourceTaskRuns, queue))
 	create := func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
 		_, err := s.API.CoreV1.Pods(key.Namespace).Create(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: key.Name}}, metav1.CreateOptions{})
 		return reconcile.Result{}, err

@@ -79,24 +79,24 @@ func TestShippedProgramsImportNoTestSupport(t *testing.T) {
 	}
 }
 
-// If a package under reconcile/ imports a package under internal/X, no package under internal/X may depend on reconcile/.
+// If a package under internal/engine imports a package under internal/X, no package under internal/X may depend on the engine.
 func TestReconcilersHaveNoImportCycleBetweenFolders(t *testing.T) {
 	folder := func(importPath string) string {
 		parts := strings.Split(importPath, "/")
 		return path.Join(parts[:min(len(parts), 3)]...)
 	}
-	inReconcile := func(importPath string) bool { return strings.HasPrefix(importPath+"/", "millrace/reconcile/") }
+	inEngine := func(importPath string) bool { return strings.HasPrefix(importPath, "millrace/internal/engine/") }
 	all := packages(t)
-	importsReconcile := map[string]string{}
+	importsEngine := map[string]string{}
 	for _, p := range all {
-		if !inReconcile(p.ImportPath) && slices.ContainsFunc(p.Deps, inReconcile) {
-			importsReconcile[folder(p.ImportPath)] = p.ImportPath
+		if !inEngine(p.ImportPath) && slices.ContainsFunc(p.Deps, inEngine) {
+			importsEngine[folder(p.ImportPath)] = p.ImportPath
 		}
 	}
 	for _, p := range all {
 		for _, imported := range p.Imports {
-			if back, ok := importsReconcile[folder(imported)]; ok && inReconcile(p.ImportPath) {
-				t.Errorf("%s imports %s, but %s depends on reconcile", p.ImportPath, imported, back)
+			if back, ok := importsEngine[folder(imported)]; ok && inEngine(p.ImportPath) {
+				t.Errorf("%s imports %s, but %s depends on the engine", p.ImportPath, imported, back)
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 
@@ -28,7 +29,7 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	text := utf8text.Decode(data)
 	switch {
 	case !utf8.Valid(text):
-		err = &Error{Message: "invalid YAML: the document is not text: save it as UTF-8"}
+		err = notTextError(text)
 	case Indicators(text) > maxIndicators:
 		err = tooManyIndicatorsError()
 	case json.Valid(text):
@@ -45,6 +46,12 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	}
 	parsed.aliasBytes = m.aliasBytes
 	return parsed, nil
+}
+
+// notTextError names the first line of text that has an invalid byte.
+func notTextError(text []byte) *Error {
+	invalid := slices.IndexFunc(bytes.Split(text, []byte("\n")), func(line []byte) bool { return !utf8.Valid(line) })
+	return &Error{Line: invalid + 1, Message: "invalid YAML: this line is not UTF-8: save the file as UTF-8"}
 }
 
 func parseYAML(text []byte) (root *yaml.Node, trailingErr *Error, err error) {

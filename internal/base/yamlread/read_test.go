@@ -50,7 +50,7 @@ var rejected = map[string]string{
 	"a: !!int secret":                  "line 1: a: the value does not match its !! tag: remove the tag",
 	"<<: secret":                       "line 1: invalid YAML: << merges only mappings: use a mapping or a list of mappings",
 	"~: secret":                        "line 1: invalid YAML: a key is not a string: put it in quotes",
-	"secret: \xff":                     "invalid YAML: the document is not text: save it as UTF-8",
+	"secret: \xff":                     "line 1: invalid YAML: this line is not UTF-8: save the file as UTF-8",
 	"%TAG !a! secret\n---\nb: !a!c d":  "the %TAG directive is not supported: remove it",
 }
 

@@ -56,7 +56,7 @@ func (c *Client) GetRun(ctx context.Context, kind, name string) (runspec.Run, er
 
 // TaskRunsOf lists the TaskRuns that a PipelineRun has created.
 func (c *Client) TaskRunsOf(ctx context.Context, run metav1.Object) ([]*crds.TaskRun, error) {
-	return List[crds.TaskRun](ctx, c.RunRequest(c.API.Get(), crds.KindTaskRun).Param("labelSelector", "tekton.dev/pipelineRunUID="+string(run.GetUID())))
+	return List[crds.TaskRun](ctx, c.RunRequest(c.API.Get(), crds.KindTaskRun).Param("labelSelector", crds.LabelPipelineRunUID+"="+string(run.GetUID())))
 }
 
 // CreateRun returns the run as the server stored it. It works even if ctx is cancelled, because only the response has the generated name.

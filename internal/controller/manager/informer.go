@@ -27,9 +27,9 @@ type Informer struct {
 	Reflector *reflector.Reflector
 	Packer    *indexer.Packer // compresses idle objects; nil if compression is off
 
-	// Handlers run on every replica. LeaderHandlers run after them, and only on the leader, so that
+	// EveryReplicaHandlers also run on a standby. LeaderHandlers run after them, and only on the leader, so that
 	// a standby replica keeps its caches warm and its queues empty.
-	Handlers, LeaderHandlers []func(indexer.Change)
+	EveryReplicaHandlers, LeaderHandlers []func(indexer.Change)
 	// KeepUncompressed selects the objects that are in use, which the Packer must skip. Nil selects none.
 	KeepUncompressed func(*wire.Object) bool
 	// Optional means that the readiness probe does not wait for this cache to sync. The controller then keeps
@@ -47,7 +47,7 @@ func (c *Informer) AddLeaderHandler(handle func(indexer.Change)) {
 
 // AllHandlers returns the handlers to pass to Indexer.Run, in the order in which they must run.
 func (c *Informer) AllHandlers() []func(indexer.Change) {
-	handlers := slices.Clone(c.Handlers)
+	handlers := slices.Clone(c.EveryReplicaHandlers)
 	for _, handle := range c.LeaderHandlers {
 		handlers = append(handlers, handler.When(c.leading, handle))
 	}
@@ -162,5 +162,5 @@ func (p *process) newOwnInformer(client rest.Interface, resource string, source 
 // startOwnInformer starts the goroutines of an informer from newOwnInformer.
 func startOwnInformer(ctx context.Context, group *errgroup.Group, c *Informer) {
 	group.Go(func() error { return c.Reflector.Run(ctx) })
-	group.Go(func() error { return c.Run(ctx, c.FIFO, c.Handlers...) })
+	group.Go(func() error { return c.Run(ctx, c.FIFO, c.EveryReplicaHandlers...) })
 }

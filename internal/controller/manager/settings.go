@@ -129,7 +129,7 @@ func (p *process) watchConfigMap(name string) settingsInformer {
 // startSettingsInformer runs c and applies every change of its ConfigMap to the settings.
 func (p *process) startSettingsInformer(ctx context.Context, group *errgroup.Group, c settingsInformer) {
 	s, key, log := p.clients.Settings, c.key, klog.FromContext(ctx)
-	c.Handlers = []func(indexer.Change){func(change indexer.Change) {
+	c.EveryReplicaHandlers = []func(indexer.Change){func(change indexer.Change) {
 		if change.New == nil {
 			s.Gone(key.Name, change.Old.UID())
 			return

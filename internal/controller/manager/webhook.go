@@ -190,7 +190,7 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 		key := func(indexer.Change) []types.NamespacedName {
 			return []types.NamespacedName{{Name: certificateQueueKey}}
 		}
-		c.Handlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.certificateQueue, key)}
+		c.EveryReplicaHandlers = []func(indexer.Change){handler.EnqueueMapped(c.Name(), h.certificateQueue, key)}
 		startOwnInformer(ctx, group, c)
 	}
 	for _, c := range h.policyInformers {

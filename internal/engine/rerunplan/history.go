@@ -51,7 +51,7 @@ type taskHistory struct {
 	nestedTasksToRepeat                 []string // tasks that may have succeeded inside a failed nested pipeline
 	skipReason                          crds.SkippingReason
 	matrixPartlyReused                  bool // the source run was itself a rerun; it reused some matrix combinations and started none of the others
-	combinations                        int  // see AnnotationCombinations
+	combinations                        int  // see crds.StatusCombinations
 }
 
 func (o *taskHistory) started() bool {
