@@ -258,6 +258,8 @@ const (
 // The "millrace run" command writes these annotations on a run, and its children inherit them. See PreventSigning.
 const (
 	AnnotationLocalSource = "millrace.dev/local-source"    // the workspaces that hold uploaded files, separated by commas
+	AnnotationLocalBranch = "millrace.dev/local-branch"    // the branch that the uploaded repository was on; only for display
+	AnnotationLocalCommit = "millrace.dev/local-commit"    // its HEAD, followed by "+" if it had uncommitted changes; only for display
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by package taskrun
 	AnnotationEdits       = "millrace.dev/edits"           // the changed files that each step checks, as JSON; read by package taskrun
 )

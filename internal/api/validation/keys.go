@@ -35,6 +35,7 @@ func internalAnnotations() []string {
 		crds.AnnotationBindingDefaults, crds.AnnotationLegacyParams, crds.AnnotationLiterals, crds.AnnotationParentQueues, crds.AnnotationPipelineClaims,
 		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage, crds.AnnotationContinuedBy,
 		crds.AnnotationDebug, crds.AnnotationEdits, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs, crds.AnnotationDefaultRepository,
+		crds.AnnotationLocalBranch, crds.AnnotationLocalCommit,
 		crds.AnnotationSkipFinally, crds.AnnotationFailures, crds.AnnotationSecretMarks, crds.AnnotationCopied,
 	}
 }
