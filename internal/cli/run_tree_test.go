@@ -31,17 +31,6 @@ func oneStep(name, script string) string {
 	return fmt.Sprintf(`taskSpec: {workspaces: [{name: source}], steps: [{name: %s, image: i, workingDir: /workspace/source, script: %q}]}`, name, script)
 }
 
-func TestRunWarnsOfAStepThatTakesFilesFromGit(t *testing.T) {
-	for script, want := range map[string]string{
-		"git archive HEAD | tar -x -C /tmp": "archive",
-		"git worktree add /tmp/x HEAD":      "worktree", "timeout 9 git show HEAD:a >/tmp/a": "show", "git clone . /tmp/x": "clone",
-	} {
-		p := treeProject(t, oneStep("s", script+"; make"))
-		require.Contains(t, p.dryRun(0), `warning: step "test/s" runs git `+want+", whose files lack your uncommitted changes")
-		requireAbsent(t, p.dryRun(0, "--allow-clone"), "warning")
-	}
-}
-
 func TestStepsNameDoesNotMakeItAClone(t *testing.T) {
 	requireAbsent(t, treeProject(t, oneStep("clone", "mvn -f /workspace/source package")).dryRun(0), "warning")
 }
@@ -169,7 +158,10 @@ func TestFaultySecretFlagIsTheOnlyError(t *testing.T) {
 }
 
 func TestRunAcceptsGitCommandsWhoseEffectTheStepsCheck(t *testing.T) {
-	for _, script := range []string{"git stash list", "git clean -fdx build/", "git -C /tmp/tools checkout v1"} {
+	for _, script := range []string{
+		"git stash list", "git clean -fdx build/", "git -C /tmp/tools checkout v1", "git checkout -b scratch", "git archive HEAD | tar -x -C /tmp",
+		"git worktree add /tmp/x HEAD", "timeout 9 git show HEAD:a >/tmp/a", "git clone . /tmp/x",
+	} {
 		requireAbsent(t, treeProject(t, oneStep("s", script+"; make test")).dryRun(0), "warning")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"millrace/internal/api/validation"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 )
@@ -27,6 +28,8 @@ type Source struct {
 	Disabled     map[lint.Rule]bool
 	// Root is the working tree in which to look for the files that git references name. It may be empty.
 	Root string
+	// Uploaded describes the repository whose files the run gets, and so supplies the placeholders. If it is nil, the definitions' repository does.
+	Uploaded *git.Checkout
 	// FromProject means that the command had no -f, so Paths holds all of the project's definitions.
 	FromProject bool
 }

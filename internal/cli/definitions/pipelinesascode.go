@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 )
@@ -84,7 +84,11 @@ func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, 
 	if root == "" {
 		root = repository.Line(ctx, "rev-parse", "--show-toplevel")
 	}
-	fromGit, given := placeholderValues(repository.Checkout(ctx)), r.config.PlaceholderValues
+	checkout := r.Uploaded
+	if checkout == nil {
+		checkout = new(repository.Checkout(ctx))
+	}
+	fromGit, given := commitValues(*checkout), r.config.PlaceholderValues
 	r.config.PlaceholderValues = maps.Clone(fromGit)
 	if r.Namespace != "" {
 		r.config.PlaceholderValues["target_namespace"] = r.Namespace
@@ -97,12 +101,18 @@ func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, 
 			}
 		}
 		if !stale {
-			return fromGit, nil
+			break
 		}
 		if err := r.read(); err != nil {
 			return nil, err
 		}
 	}
+	if !slices.ContainsFunc(PlaceholdersIn(r.set.Objects), func(name string) bool { return strings.HasSuffix(name, "_branch") }) {
+		return fromGit, nil
+	}
+	branches := r.branchValues(*checkout)
+	r.config.PlaceholderValues = collect.Merged(branches, r.config.PlaceholderValues)
+	return collect.Merged(branches, fromGit), r.read()
 }
 
 // PipelineOf returns the local Pipeline that a PipelineRun refers to, or nil.
@@ -155,18 +165,4 @@ func (d AnnotatedDefinition) localFile(root string) string {
 // IsExported reports whether an object was read from a cluster.
 func IsExported(o metav1.Object) bool {
 	return o.GetUID() != "" || o.GetResourceVersion() != "" || o.GetGeneration() != 0 || !o.GetCreationTimestamp().Time.IsZero()
-}
-
-// placeholderValues returns the values of the placeholders that a git checkout can supply.
-func placeholderValues(c git.Checkout) map[string]string {
-	values := map[string]string{"revision": c.Commit, "source_branch": c.Branch, "target_branch": c.DefaultBranch, "repo_url": c.URL, "source_url": c.URL}
-	if repository := git.WebURL(c.URL); repository != nil {
-		owner, name := path.Split(strings.ToLower(repository.Path))
-		values["repo_owner"], values["repo_name"] = strings.Trim(owner, "/"), name
-	}
-	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
-	if c.Commit != "" {
-		values["git_tag"] = c.Tag // empty without a tag, as in Pipelines-as-Code
-	}
-	return values
 }

@@ -42,24 +42,29 @@ type history struct {
 	// moved holds the hashes of the files that this command moved to the backup directory. Moving a file changes the ctime of its other hard
 	// links, which would otherwise look like an edit by the user.
 	moved map[[sha256.Size]byte]bool
-	// generated holds the files that git=true added. The user need not hear that a download leaves them out.
-	generated map[string]bool
+	// generated holds what git=true has added: a .git, which the user need not hear about, and the files that git has converted.
+	generated map[string]*uploads.Entry
 }
 
 func newHistory(start time.Time, sent worktree.Manifest) *history {
 	h := &history{
 		start: start, uploaded: map[string]*uploads.Entry{}, downloaded: map[string]*uploads.Entry{}, moved: map[[sha256.Size]byte]bool{},
-		generated: map[string]bool{},
+		generated: map[string]*uploads.Entry{},
 	}
 	for root, tree := range sent {
 		for i, entry := range tree.Entries {
 			h.uploaded[filepath.Join(root, entry.Name)] = &tree.Entries[i]
 		}
-		for _, entry := range tree.Attached {
-			h.generated[filepath.Join(root, entry.Name)] = true
+		for i, entry := range tree.Attached {
+			h.generated[filepath.Join(root, entry.Name)] = &tree.Attached[i]
 		}
 	}
 	return h
+}
+
+// sent returns the version of a file that the run has started with, or nil.
+func (h *history) sent(file string) *uploads.Entry {
+	return cmp.Or(h.uploaded[file], h.generated[file])
 }
 
 // edited reports whether the user changed file while the CLI was running. The argument local is the file's current state, or nil if it does not exist.
@@ -113,12 +118,12 @@ func (m *merge) close() {
 func (m *merge) skip(name, link string) bool {
 	elements := strings.Split(name, "/")
 	if i := slices.IndexFunc(elements, reserved); i >= 0 {
-		if i == len(elements)-1 && !m.generated[filepath.Join(m.root, name)] {
+		if i == len(elements)-1 && m.generated[filepath.Join(m.root, name)] == nil {
 			m.protected = append(m.protected, name)
 		}
 		return true
 	}
-	base := m.uploaded[filepath.Join(m.root, name)]
+	base := m.sent(filepath.Join(m.root, name))
 	return link != "" && base != nil && base.Link == link
 }
 
@@ -188,7 +193,7 @@ func (m *merge) enterDir(ctx context.Context, name string, local, remote *upload
 
 func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked bool) error {
 	file, received := filepath.Join(m.root, name), filepath.Join(m.backup.incoming, name)
-	base := m.uploaded[file]
+	base := m.sent(file)
 	if sameContent(base, remote) && mergeMode(base, base, remote) == base.Mode {
 		return nil
 	}

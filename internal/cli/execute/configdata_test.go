@@ -73,7 +73,7 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 			} else if tc.want != "" {
 				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, apply)
 			}
-			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n"), tc.want)
+			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}).lines(), "\n"), tc.want)
 		})
 	}
 }
@@ -112,7 +112,7 @@ func TestEachKindOfEditToAConfigMapsFileIsChecked(t *testing.T) {
 				n.Apply("configmaps/ci/cfg", tc.stored)
 			}
 			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg, optional: true}}]}]}}")
-			got := strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n")
+			got := strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}).lines(), "\n")
 			require.Equal(t, got, strings.Replace(tc.want, "cfg.yaml", "k/cfg.yaml", 1))
 		})
 	}
@@ -140,7 +140,7 @@ func TestEditedConfigMapIsFoundInAFileOfAnyName(t *testing.T) {
 			shell(t, ".", tc.setUp+"git init -q; git add .; "+commit+" -m first; sed -i.old s/old/new/ "+tc.file+"; "+tc.edit)
 			n.Apply("configmaps/ci/cfg", "data: {mode: old}")
 			run := decode[crds.TaskRun](t, "status: {taskSpec: {steps: [{envFrom: [{configMapRef: {name: cfg}}]}]}}")
-			got := strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}), "\n")
+			got := strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}).lines(), "\n")
 			file, _, _ := strings.Cut(got, ` has your changes to ConfigMap "cfg", which the cluster may lack`)
 			require.Equal(t, file, tc.want)
 		})

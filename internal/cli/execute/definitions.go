@@ -28,8 +28,8 @@ import (
 	"millrace/reconcile/call"
 )
 
-// checkDefinitions warns about the user's definitions that did not run, in the uploads and in the rest of the repository. runs ends with the top-level run.
-func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (warnings []string) {
+// checkDefinitions finds the user's definitions that did not run, in the uploads and in the rest of the repository. runs ends with the top-level run.
+func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (v verdict) {
 	sources, lookups := e.plan.Uploads, e.lookupsOf(ctx, runs)
 	root := project.RepositoryOf(ctx, filepath.Dir(cmp.Or(e.plan.Files...)), os.Getenv("HOME"))
 	if p, err := project.Find(ctx, os.Getenv); err == nil && worktree.Exists(filepath.Join(p.Root(), ".git")) {
@@ -38,10 +38,11 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 	if root != "" && !slices.ContainsFunc(sources, func(s worktree.Source) bool { return worktree.SameFile(s.Root, root) }) {
 		repository, err := worktree.ParseSource("", root)
 		if err != nil {
-			return []string{"cannot check the definitions in your repository: " + err.Error()}
+			return verdict{warnings: []string{"cannot check the definitions in your repository: " + err.Error()}}
 		}
 		sources = append(slices.Clip(sources), repository)
-		warnings = notCheckedOut(repository, slices.DeleteFunc(repository.NotCheckedOut(ctx), func(name string) bool { return !worktree.IsManifest(name) }))
+		absent := slices.DeleteFunc(repository.NotCheckedOut(ctx), func(name string) bool { return !worktree.IsManifest(name) })
+		v.warnings = notCheckedOut(repository, absent) // the run need not use them
 	}
 	for _, s := range sources {
 		var found []localDefinition
@@ -49,15 +50,18 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (w
 		for name, versions := range manifests {
 			found = append(found, e.definitionsIn(filepath.Join(s.Dir, name), versions)...)
 		}
-		warnings = append(warnings, e.checkConfigData(ctx, s.Dir, manifests, runs)...)
+		v.warnings = append(v.warnings, e.checkConfigData(ctx, s.Dir, manifests, runs)...)
 		for _, d := range e.followMoves(found, lookups) {
 			if !s.IsRepository { // without git, every definition would be new
 				d.version = cmp.Or(d.version, d.latest)
 			}
-			warnings = append(warnings, e.checkDefinition(ctx, d, runs, lookups)...)
+			v.add(e.checkDefinition(ctx, d, runs, lookups))
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(warnings)))
+	for _, lines := range [][]string{v.untested, v.warnings, v.facts} {
+		slices.Sort(lines)
+	}
+	return verdict{slices.Compact(v.untested), slices.Compact(v.warnings), slices.Compact(v.facts)}
 }
 
 // A localDefinition is one version of an object in the user's files.
@@ -108,38 +112,54 @@ func (e *execution) followMoves(all []localDefinition, lookups []lookup) []local
 	})
 }
 
-func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs []runspec.Run, lookups []lookup) (warnings []string) {
-	const mayUseCopy = "but the run may have used a copy from the cluster or a resolver"
+func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs []runspec.Run, lookups []lookup) (v verdict) {
 	version := cmp.Or(d.version, d.latest)
 	name := definitions.Describe(version)
 	matching := slices.DeleteFunc(slices.Clone(lookups), func(l lookup) bool { return !l.mayMean(version, e.client.Namespace) })
 	// A guess is not enough to doubt a file that the command has read, but the cluster's copy is still compared.
 	likely := slices.DeleteFunc(slices.Clone(matching), func(l lookup) bool { return l.guessed && d.wasRead })
+	remote := slices.DeleteFunc(slices.Clone(likely), func(l lookup) bool { return l.inCluster.Name != "" })
+	const advice = "refer to it by name, and keep it in the directory of your Pipeline"
 	switch {
 	case d.latest == nil && len(likely) > 0:
-		return []string{fmt.Sprintf("%s no longer defines %s, %s", d.file, name, mayUseCopy)}
+		v.warn("%s no longer defines %s, but the run may have used a copy from the cluster or a resolver", d.file, name)
+		return v
 	case d.latest == nil:
-		return nil
-	case d.changed && slices.ContainsFunc(likely, func(l lookup) bool { return l.inCluster.Name == "" }):
-		const advice = "refer to it by name, and keep it in the directory of your Pipeline"
-		return []string{fmt.Sprintf("%s has your changes to %s, %s; %s", d.file, name, mayUseCopy, advice)}
+		return v
+	case d.changed && slices.ContainsFunc(remote, func(l lookup) bool { return l.name != "" }):
+		v.fail("%s has your changes to %s, but the run used a copy from a resolver; %s", d.file, name, advice)
+		return v
+	case d.changed && len(remote) > 0:
+		v.warn("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; %s", d.file, name, advice)
+		return v
 	}
 	inFile := func(o *lint.Object) bool { return worktree.SameFile(o.File(), d.file) }
 	for _, edit := range e.plan.UnusedEdits(runs, inFile, d.version, d.latest, len(likely) > 0) {
-		warnings = append(warnings, fmt.Sprintf("%s has your changes to %s, which this run does not use", d.file, edit))
+		if d.version != nil { // the last line names the skipped tasks of a new pipeline
+			v.warn("%s has your changes to %s, which this run does not use", d.file, edit)
+		} else {
+			v.facts = append(v.facts, fmt.Sprintf("%s has your changes to %s, which this run does not use", d.file, edit))
+		}
 	}
 	for _, l := range matching {
-		if err := e.compare(ctx, d.file, version, d.latest, l.inCluster.Namespace); call.UnlessGone(err) != nil {
-			warnings = append(warnings, fmt.Sprintf("the run may have used the cluster's %s instead of %s: %v", name, d.file, err))
+		switch err := e.compare(ctx, d.file, version, d.latest, l.inCluster.Namespace); {
+		case call.UnlessGone(err) == nil:
+		case errors.Is(err, errDiffer) && d.changed && l.inCluster.Name != "":
+			v.fail("the run used the cluster's %s instead of %s: %v", name, d.file, err)
+		default:
+			v.warn("the run may have used the cluster's %s instead of %s: %v", name, d.file, err)
 		}
 	}
 	for _, run := range runs { // an edit may be in any step of the definition, even one that mounts no files
 		if d.changed && (d.latest.Kind != crds.KindTask || run.GetLabels()[crds.LabelTask] == d.latest.Name) {
-			warnings = append(warnings, unfinished(run, runs[len(runs)-1])...)
+			v.warnings = append(v.warnings, ignoredFailures(run, runs[len(runs)-1])...)
+			v.facts = append(v.facts, skippedSteps(run)...)
 		}
 	}
-	return warnings
+	return v
 }
+
+var errDiffer = errors.New("they differ")
 
 // compare returns an error unless the cluster has had the spec, labels and annotations of a local definition since the run was created.
 func (e *execution) compare(ctx context.Context, file string, earlier, o *lint.Object, namespace string) error {
@@ -152,7 +172,7 @@ func (e *execution) compare(ctx context.Context, file string, earlier, o *lint.O
 	raw, err := cluster.Read[json.RawMessage](ctx, client.Object(o.Kind, "", o.Name))
 	switch err = cmp.Or(err, json.Unmarshal(*raw, stored)); {
 	case err == nil && (!collect.Same(specOf(local), specOf(stored)) || !hasMetadataOf(stored, cmp.Or(earlier.Typed, local), local)):
-		return errors.New("they differ; " + applyAdvice(&client, file, o.Namespace))
+		return fmt.Errorf("%w; %s", errDiffer, applyAdvice(&client, file, o.Namespace))
 	case e.changedDuringRun(stored):
 		return errors.New("the cluster's copy changed during the run; run it again")
 	default:

@@ -12,7 +12,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
-	"millrace/internal/cli/git"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
@@ -32,7 +31,7 @@ func TestChangedDefinitionThatTheRunTookFromElsewhereIsNamed(t *testing.T) {
 		`{metadata: {labels: {tekton.dev/task: renamed}}, spec: {taskRef: {resolver: hub}}}`: "t.yaml",
 		`{spec: {taskSpec: {steps: [{ref: {name: act}}]}}}`:                                  "a.yaml",
 	} {
-		warnings := r.checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)})
+		warnings := r.checkDefinitions(t.Context(), []runspec.Run{decode[crds.TaskRun](t, run)}).lines()
 		require.Equal(t, strings.Join(collect.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), " "), want)
 	}
 }
@@ -110,7 +109,7 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 			p, err := plan.New(in)
 			must(t, err)
 			r := n.createFor(p)
-			require.Equal(t, strings.Join(r.checkDefinitions(t.Context(), []runspec.Run{r.execution.run}), "\n"), tc.want)
+			require.Equal(t, strings.Join(r.checkDefinitions(t.Context(), []runspec.Run{r.execution.run}).lines(), "\n"), tc.want)
 		})
 	}
 }
@@ -145,17 +144,17 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 		shell(t, ".", "git init -q; git remote add origin https://host/o/r; git add .; "+commit+" -m first; sed -i.old s/old-"+edit+"/new/ *.yaml")
 		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"ci.yaml", "docs.yaml"}, Root: "."})
 		must(t, err)
-		tree, err := worktree.ParseSource("", ".")
+		tree, err := worktree.ParseWorkingTree(".")
 		p, err := plan.New(plan.Input{
 			Arguments: plan.Arguments{Skip: []string{"slow"}}, Definitions: set,
-			WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())},
+			WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())},
 		})
 		must(t, err)
 		if want != "" {
 			want = cmp.Or(map[string]string{"elsewhere": "other.yaml"}[edit], "ci.yaml") + " has your changes to " + want + ", which this run does not use"
 		}
 		e := &execution{plan: p, client: n.client()}
-		require.Equal(t, strings.Join(e.checkDefinitions(t.Context(), []runspec.Run{fromCluster, completed}), "\n"), want)
+		require.Equal(t, strings.Join(e.checkDefinitions(t.Context(), []runspec.Run{fromCluster, completed}).lines(), "\n"), want)
 	}
 }
 
@@ -200,10 +199,10 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 		shell(t, ".", "git init -q; mkdir -p .git/info; "+change)
 		set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"."}})
 		must(t, err)
-		tree, err := worktree.ParseSource("", ".")
-		p, err := plan.New(plan.Input{Definitions: set, WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())}})
+		tree, err := worktree.ParseWorkingTree(".")
+		p, err := plan.New(plan.Input{Definitions: set, WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())}})
 		must(t, err)
-		if got := strings.Join((&execution{plan: p, client: n.client()}).checkDefinitions(t.Context(), []runspec.Run{completed}), "\n"); got != want {
+		if got := strings.Join((&execution{plan: p, client: n.client()}).checkDefinitions(t.Context(), []runspec.Run{completed}).lines(), "\n"); got != want {
 			t.Errorf("after %s\n got: %s\nwant: %s", change, got, want)
 		}
 	}
@@ -214,7 +213,7 @@ func TestMovedDefinitionThatTheRunMayHaveFetchedIsNamed(t *testing.T) {
 		"run.yaml={apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}, spec: {taskRef: {name: other}}}")
 	shell(t, ".", "git init -q; git add .; "+commit+" -m first; mv old.yaml new.yaml")
 	run := decode[crds.TaskRun](t, `{metadata: {labels: {tekton.dev/task: unit}}, spec: {taskRef: {resolver: hub}}}`)
-	warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run})
+	warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}).lines()
 	require.Equal(t, collect.Map(warnings, func(w string) string { return strings.Fields(w)[0] }), []string{"new.yaml", "old.yaml"})
 }
 
@@ -244,7 +243,7 @@ func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 			n.Apply("tasks/ci/unit", "spec: {steps: [{ref: {name: "+tc.step+"}}]}")
 			n.Apply("stepactions/ci/act", fmt.Sprintf(action, tc.stored))
 			runs := []runspec.Run{decode[crds.TaskRun](t, "spec: {taskRef: {"+tc.task+"}}")}
-			require.Equal(t, strings.Join(n.createFromFile("ci.yaml").checkDefinitions(t.Context(), runs), "\n"), tc.want)
+			require.Equal(t, strings.Join(n.createFromFile("ci.yaml").checkDefinitions(t.Context(), runs).lines(), "\n"), tc.want)
 		})
 	}
 }
@@ -265,7 +264,7 @@ func TestRunWithoutAnUploadNamesWhatItDidNotTest(t *testing.T) {
 		readBefore time.Duration // how long before its last change the command has read the file
 	}{
 		"unchanged":    {edit: ":"},
-		"skipped edit": {edit: "sed -i.old s/old/new/ ci.yaml", want: "millrace: warning: step \"t/s\" was skipped, so it did not test your files\n"},
+		"skipped edit": {edit: "sed -i.old s/old/new/ ci.yaml", want: "Step \"t/s\" was skipped\n"},
 		"moved":        {edit: "git mv ci.yaml old.yaml; " + commit + " -m old; git update-ref refs/remotes/origin/main HEAD; mv old.yaml ci.yaml"},
 		"saved":        {edit: ":", readBefore: time.Hour, want: saved},
 	} {
@@ -302,7 +301,7 @@ func TestEditThatANestedPipelineSkipsIsNamed(t *testing.T) {
 				shell(t, ".", "git init -q; git add .; "+commit+" -m first; sed -i.old s/old-"+edit+"/new/ *.yaml")
 				n.Apply("pipelines/ci/child", strings.Replace(child, "old-"+edit, "new", 1))
 				nested := decode[crds.PipelineRun](t, "{spec: {"+tc.spec+"}, status: {skippedTasks: [{name: b}, {name: c}]}}")
-				warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{nested, &crds.PipelineRun{}})
+				warnings := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{nested, &crds.PipelineRun{}}).lines()
 				_, got, _ := strings.Cut(strings.Join(warnings, "\n"), "has your changes to ")
 				require.Equal(t, strings.TrimSuffix(got, ", which this run does not use"), want)
 				require.Equal(t, len(warnings), min(len(want), 1))
@@ -316,6 +315,6 @@ func TestFileIsCheckedThroughASymlinkAndFromOutsideItsRepository(t *testing.T) {
 	n := newNamespace(t, "r/used.yaml"+fmt.Sprintf(task, "used"), "r/other.yaml"+fmt.Sprintf(task, "other"))
 	shell(t, "r", "git init -q; git add .; "+commit+" -m first; sed -i.old s/old/new/ *.yaml; ln -s used.yaml link")
 	unrelated := decode[crds.TaskRun](t, "status: {steps: [{name: s, terminationReason: Skipped}]}")
-	warnings := n.createFromFile("r/link").checkDefinitions(t.Context(), []runspec.Run{unrelated})
+	warnings := n.createFromFile("r/link").checkDefinitions(t.Context(), []runspec.Run{unrelated}).lines()
 	require.Equal(t, collect.Map(warnings, filepath.Base), []string{`other.yaml has your changes to Task "other", which this run does not use`})
 }

@@ -7,8 +7,8 @@
 //  1. Every PVC, Secret and helper TaskRun is created with the run as its owner.
 //  2. No task starts before the upload is complete. If the upload fails, the run is deleted.
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
-//  4. After an upload, success without a warning means that the user's changes were intact in every step that mounted them, except
-//     that a finally task may remove them. It also means that no changed file was left out, saved since, or replaced by a remote definition.
+//  4. Run fails if the steps or the cluster show that something else ran in place of the user's files or definitions. Where it cannot
+//     tell, it warns. Otherwise it states which tasks saw the files (tested.go).
 //  5. If Kueue queues the run, only Kueue clears its spec.status. The label crds.LabelUploading holds the run back during the set-up.
 package execute
 

@@ -1,7 +1,6 @@
 package execute
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,51 +16,85 @@ import (
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
-	"millrace/internal/files/edits"
 )
 
-// This file says what a completed run has tested. Its evidence is each step's check of the files in crds.AnnotationEdits.
+// This file says what a completed run has tested, and decides whether a run that succeeded still fails the command.
+
+// A verdict holds the lines that follow a run's summary.
+type verdict struct {
+	untested []string // proof that something else ran in place of the user's changes
+	warnings []string // what may have the same effect
+	facts    []string
+}
+
+func (v *verdict) fail(format string, args ...any) {
+	v.untested = append(v.untested, fmt.Sprintf(format, args...))
+}
+
+func (v *verdict) warn(format string, args ...any) {
+	v.warnings = append(v.warnings, fmt.Sprintf(format, args...))
+}
+
+// add adds the lines of other that v lacks.
+func (v *verdict) add(other verdict) {
+	join := func(lines, more []string) []string {
+		return append(lines, slices.DeleteFunc(more, func(line string) bool { return slices.Contains(lines, line) })...)
+	}
+	*v = verdict{join(v.untested, other.untested), join(v.warnings, other.warnings), join(v.facts, other.facts)}
+}
 
 // reportWhatWasTested prints the command's last lines. It repeats the plan's doubts, because a long log scrolls them out of view.
-func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) error {
+func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) (err error) {
 	children, readErr := e.descendants(ctx, completed)
 	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
-	changed, subject, local := e.checkLocalFiles(ctx)
-	warnings, err := e.plan.VerifyCompleted(completed, children, changed)
-	if readErr != nil {
-		warnings = append(warnings, "cannot tell which definitions and files the tasks used: "+readErr.Error())
+	local := e.checkLocalFiles(ctx)
+	var v verdict
+	if v.warnings, err = e.plan.VerifyCompleted(completed, children, local.changed); readErr != nil {
+		v.warn("cannot tell which definitions and files the tasks used: %v", readErr)
 	}
-	if warnings = append(warnings, e.checkDefinitions(ctx, runs)...); len(e.plan.Uploads) == 0 {
-		if saved := worktree.ChangedSince(e.plan.Files, e.plan.ReadAt); len(saved) > 0 {
-			warnings = append(warnings, collect.List(saved)+" changed during the run, so the run did not test that; run it again")
+	v.add(e.checkDefinitions(ctx, runs))
+	v.add(local.verdict)
+	found := gatherEvidence(runs)
+	if len(e.plan.Uploads) > 0 {
+		v.add(found.judge(local, e.plan.SeemsToReplaceUpload(completed, children), e.plan.AllowClone))
+		if succeeded && err == nil && len(found.reports)+len(v.warnings) == 0 {
+			v.warn("no step confirmed that it saw your files; check which workspaces and subPaths the tasks mount, and that the controller is 0.6.0 or later")
 		}
-		e.Warn(warnings...)
-		return err
 	}
-	found := weighEvidence(runs)
-	warnings = slices.DeleteFunc(warnings, func(w string) bool { return slices.Contains(found.warnings, w) })
-	switch warnings = slices.Concat(warnings, local, found.warnings); {
-	case readErr != nil || !succeeded || found.anyIntact:
-	case len(found.warnings) == 0:
-		warnings = append(warnings, "no step confirmed that it saw your changes; check which tasks ran, which workspaces and subPaths they mount, "+
-			"and that the controller is 0.6.0 or later")
-	case found.anyLost && e.plan.SeemsToReplaceUpload(completed, children): // a test may also clean up after itself
-		err = errors.Join(err, errors.New("a commit replaced your changes before any step had tested them; leave that task out, or pass --allow-clone"))
+	if !succeeded || e.plan.AllowUntested {
+		v.untested, v.warnings = nil, append(v.untested, v.warnings...)
 	}
-	if e.Warn(warnings...); len(warnings) > 0 {
-		e.Println("The run may not have tested all of your changes; see the warnings above")
-	} else if len(found.seen) > 0 {
-		e.Println(strings.TrimSuffix(subject+" were seen by "+strings.Join(found.seen, ", ")+notSeen+strings.Join(found.unseen, ", "), notSeen))
+	for _, fact := range v.facts {
+		e.Println(fact)
+	}
+	if e.Warn(v.warnings...); len(v.untested) > 0 {
+		return errors.Join(err, fmt.Errorf("the run succeeded, but did not test your changes:\n  %s\nIf that is intended, pass --allow-untested",
+			strings.Join(v.untested, "\n  ")))
+	}
+	if len(v.warnings) > 0 {
+		local.subject = "The uploaded files"
+	}
+	if line := found.lastLine(local.subject); line != "" && err == nil && readErr == nil {
+		e.Println(line)
 	}
 	return err
 }
 
-const notSeen = "; not seen by "
+// localChanges describes the user's files at the end of the run.
+type localChanges struct {
+	verdict
 
-// checkLocalFiles warns about the user's changes that no step has checked. It also returns the paths of the changes in each workspace,
-// and what to call the files in the last line.
-func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]string, subject string, warnings []string) {
-	changed, subject, parts := map[string][]string{}, "Your files", []string{}
+	changed map[string][]string // the paths of the changes in each workspace, without the files that the run embeds
+	tracked map[string]bool     // the base names of those that are not new to git; a step reports a file by its path in the container
+	subject string              // what to call the files in the last line
+}
+
+func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
+	l.changed, l.tracked, l.subject = map[string][]string{}, map[string]bool{}, "Your files"
+	var parts, saved []string
+	if len(e.plan.Uploads) == 0 {
+		saved = worktree.ChangedSince(e.plan.Files, e.plan.ReadAt)
+	}
 	sent, _ := e.uploader.Sent()
 	isOwn := func(file string) bool {
 		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
@@ -70,25 +103,27 @@ func (e *execution) checkLocalFiles(ctx context.Context) (changed map[string][]s
 		if git.In(s.Root).Line(ctx, "rev-parse", "--show-prefix") != "" { // the rest of the repository may have changes too
 			parts = append(parts, s.Dir)
 		}
-		for _, name := range s.Changed(ctx, sent[s.Root]) {
-			subject = "Your latest changes"
-			if !s.IsDefinition(name) && !isOwn(filepath.Join(s.Root, name)) {
-				changed[s.Workspace] = append(changed[s.Workspace], path.Join(s.Into, name))
+		for _, c := range s.Changed(ctx, sent[s.Root]) {
+			if l.subject = "Your latest changes"; !s.IsDefinition(c.Name) && !isOwn(filepath.Join(s.Root, c.Name)) {
+				l.changed[s.Workspace] = append(l.changed[s.Workspace], path.Join(s.Into, c.Name))
+				l.tracked[path.Base(c.Name)] = l.tracked[path.Base(c.Name)] || !c.IsUntracked
 			}
 		}
-		if n := len(changed[s.Workspace]); n > worktree.MaxEdits {
-			warnings = append(warnings, fmt.Sprintf("the steps checked only %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
+		if n := len(l.changed[s.Workspace]); n > worktree.MaxEdits {
+			l.facts = append(l.facts, fmt.Sprintf("The steps checked %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
 		}
-		warnings = append(warnings, notCheckedOut(s, s.NotCheckedOut(ctx))...)
-		saved, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
-		if saved = slices.DeleteFunc(saved, isOwn); err != nil {
-			warnings = append(warnings, "cannot tell whether a file has changed during the run: "+err.Error())
-		} else if len(saved) > 0 {
-			names := collect.Map(saved, func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })
-			warnings = append(warnings, collect.List(names)+" changed after the upload, so the run did not test that; run it again")
+		l.untested = append(l.untested, notCheckedOut(s, s.NotCheckedOut(ctx))...)
+		files, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
+		if err != nil {
+			l.warn("cannot tell whether a file has changed during the run: %v", err)
 		}
+		saved = append(saved, collect.Map(slices.DeleteFunc(files, isOwn), func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })...)
 	}
-	return changed, strings.TrimSuffix(subject+" in "+collect.List(parts), " in "), warnings
+	if len(saved) > 0 {
+		l.warn("%s changed during the run, so the run did not test that; run it again", collect.List(saved))
+	}
+	l.subject = strings.TrimSuffix(l.subject+" in "+collect.List(parts), " in ")
+	return l
 }
 
 // descendants returns the TaskRuns and nested PipelineRuns below a run, in the order of its tasks.
@@ -101,9 +136,13 @@ func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []run
 	if err != nil {
 		return nil, err
 	}
+	byName := map[string]*crds.TaskRun{}
+	for _, task := range tasks {
+		byName[task.Name] = task
+	}
 	for _, ref := range pipeline.Status.ChildReferences {
-		if i := slices.IndexFunc(tasks, func(t *crds.TaskRun) bool { return t.Name == ref.Name }); i >= 0 {
-			all = append(all, tasks[i])
+		if task := byName[ref.Name]; task != nil {
+			all = append(all, task)
 		} else if ref.Kind != crds.KindCustomRun {
 			child, err := e.client.GetRun(ctx, ref.Kind, ref.Name)
 			if err != nil {
@@ -119,70 +158,7 @@ func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []run
 	return all, nil
 }
 
-// evidence sums up what the steps have reported.
-type evidence struct {
-	seen, unseen       []string // the tasks whose steps all had the user's changes, and the others
-	anyIntact, anyLost bool
-	warnings           []string
-}
-
-func weighEvidence(runs []runspec.Run) (found evidence) {
-	named := map[string]bool{}
-	for _, run := range runs {
-		task, ok := run.(*crds.TaskRun)
-		reports := edits.ParseReports(cmp.Or(task, &crds.TaskRun{}).Status.Annotations[crds.StatusEdits])
-		if len(reports)+len(runspec.Bindings(run)) > 0 {
-			found.warnings = append(found.warnings, unfinished(run, runs[len(runs)-1])...)
-		}
-		if !ok {
-			continue
-		}
-		name, group := taskName(task), &found.seen
-		if len(reports) == 0 {
-			group = &found.unseen
-		}
-		for _, r := range reports {
-			if r.State == edits.Intact {
-				found.anyIntact = true
-				continue
-			}
-			// Later steps only find what an earlier one did, and cleanup is expected.
-			if !named[r.State+r.Path] && (r.State != edits.Removed || task.Labels[crds.LabelMemberOf] != "finally") {
-				found.warnings = append(found.warnings, fmt.Sprintf("%s was %s %s step %q, so your version may not have been tested",
-					r.Path, strings.Replace(r.State, edits.Removed, "moved or removed", 1), r.When, name+"/"+r.Step))
-			}
-			group, named[r.State+r.Path], found.anyLost = &found.unseen, true, found.anyLost || r.State == edits.Reverted || r.State == edits.Removed
-		}
-		if !slices.Contains(*group, name) && (len(reports) > 0 || !task.IsFailed()) { // a failed task may have been stopped before a step could report
-			*group = append(*group, name)
-		}
-	}
-	return found
-}
-
-// unfinished warns about a task, or each of its steps, that did not run to its end. A failure needs no warning if the top-level run failed too.
-func unfinished(run, top runspec.Run) (warnings []string) {
-	const ignored = "%s %q failed without failing the run, so it may not have tested your files"
-	switch task, ok := run.(*crds.TaskRun); {
-	case run.Succeeded().Status == corev1.ConditionFalse && top.Succeeded().Status == corev1.ConditionTrue:
-		return []string{fmt.Sprintf(ignored, "task", taskName(run))}
-	case ok && !task.IsFailed():
-		for _, step := range task.Status.Steps {
-			if name := taskName(run) + "/" + step.Name; step.IsFailureIgnored() {
-				warnings = append(warnings, fmt.Sprintf(ignored, "step", name))
-			} else if step.TerminationReason == "Skipped" {
-				warnings = append(warnings, fmt.Sprintf("step %q was skipped, so it did not test your files", name))
-			}
-		}
-	}
-	return warnings
-}
-
-func taskName(run runspec.Run) string {
-	return cmp.Or(run.GetLabels()[crds.LabelPipelineTask], run.GetLabels()[crds.LabelTask], run.GetName())
-}
-
-// notCheckedOut returns the warning for changed files that s lacks, if there are any.
+// notCheckedOut returns the line for changed files that s lacks, if there are any.
 func notCheckedOut(s worktree.Source, names []string) []string {
 	if len(names) == 0 {
 		return nil

@@ -14,7 +14,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
-	"millrace/internal/cli/git"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
@@ -35,10 +34,10 @@ func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
 	t := n.t
 	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(sharedClaimRun)})
 	must(t, err)
-	tree, err := worktree.ParseSource("", ".")
+	tree, err := worktree.ParseWorkingTree(".")
 	p, err := plan.New(plan.Input{
 		Arguments: plan.Arguments{Caches: []string{"app/build"}}, Definitions: set,
-		WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: git.In(".").Checkout(t.Context())},
+		WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())},
 	})
 	must(t, err)
 	r := n.createFor(p)
@@ -48,7 +47,7 @@ func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
 	return r, run
 }
 
-// lastLines completes a run of sharedClaimRun, and returns what the command then prints. A task without an entry in reports is skipped.
+// lastLines completes a run of sharedClaimRun, and returns what the command prints, and its error. A task without an entry in reports is skipped.
 func (n *namespace) lastLines(r *localRun, status string, reports map[string]string) string {
 	var children, skipped []string
 	for task, spec := range map[string]string{"build": "{}", "unit": "{taskRef: {name: unit}}"} {
@@ -66,9 +65,13 @@ func (n *namespace) lastLines(r *localRun, status string, reports map[string]str
 	completed, err := r.client.AwaitRun(n.t.Context(), n.complete(r, status).run)
 	must(n.t, err)
 	r.printed.Reset()
-	must(n.t, r.reportWhatWasTested(n.t.Context(), completed))
+	if err := r.reportWhatWasTested(n.t.Context(), completed); err != nil {
+		return r.printed.String() + "error: " + err.Error()
+	}
 	return r.printed.String()
 }
+
+func (v verdict) lines() []string { return slices.Concat(v.untested, v.warnings, v.facts) }
 
 // runStep runs a script in one of a run's workspaces, between the checks that the entrypoint makes. It returns the output and the report.
 func (n *namespace) runStep(run runspec.Run, workspace, script string) (output, report string) {
@@ -89,7 +92,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	const (
 		build   = `mkdir -p build; [ build/out -nt main ] || cp main build/out; cat build/out; ls; ` // the rule of make
 		task    = `w ../unit.yaml "{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: $NAME}, spec: {description: v$V}}"`
-		push    = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/topic HEAD"
+		push    = "git add -A; " + commit + " --allow-empty -m $V; git update-ref refs/remotes/origin/main HEAD"
 		publish = push + "; cp ../unit.yaml $CLUSTER"
 	)
 	userEdits := []string{
@@ -99,8 +102,8 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 		"NAME=unit; " + task + "; " + publish + "; w main $V", "NAME=unit; " + task + "; " + push, "NAME=unit; " + task + "; " + push + "; w main $V",
 	}
 	resets := []string{
-		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git diff --quiet HEAD main || w main other; BUILD",
-		"git stash -q; BUILD git stash pop -q >/dev/null 2>&1 || :",
+		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git stash -q; BUILD git stash pop -q >/dev/null 2>&1 || :",
+		"git diff --quiet $PUSHED main || git show $PUSHED:./main >main; BUILD",
 	}
 	counts := map[string]int{}
 	for seed := range uint64(5) {
@@ -118,7 +121,7 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			} else if random.IntN(2) == 0 {
 				script = resets[random.IntN(len(resets))]
 			}
-			tested, report := n.runStep(run, "app", strings.Replace(script, "BUILD", build, 1))
+			tested, report := n.runStep(run, "app", "PUSHED=origin/main; "+strings.Replace(script, "BUILD", build, 1))
 			reports := map[string]string{"build": report}
 			if random.IntN(6) > 0 {
 				_, reports["unit"] = n.runStep(run, "app", ":")
@@ -130,14 +133,18 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			}
 			printed := n.lastLines(r, status, reports)
 
-			warned, want := strings.Contains(printed, "warning"), shell(t, "app", "cat main; echo build; ls; cat ../unit.yaml")
-			if status == "True" && (!warned && tested != want || warned && script == "BUILD" && tested == want) {
+			doubted := strings.Contains(printed, "warning") || strings.Contains(printed, "error: ")
+			want, skipped := shell(t, "app", "cat main; echo build; ls; cat ../unit.yaml"), strings.Contains(printed, "; skipped: unit")
+			if skipped {
+				tested += shell(t, ".", "cat unit.yaml")
+			}
+			if status == "True" && doubted == (tested == want) && len(reports) == 2 || status == "True" && !doubted && tested != want {
 				t.Fatalf("seed %d, round %d: %q tested %q instead of %q, and the command printed:\n%s", seed, round, script, tested, want, printed)
 			}
-			if seen := strings.Contains(printed, " were seen by "); seen && warned || !seen && !warned && status == "True" {
+			if seen := strings.Contains(printed, "Your "); seen && doubted || !seen && !doubted && status == "True" {
 				t.Fatalf("seed %d, round %d: the last line contradicts the warnings:\n%s", seed, round, printed)
 			}
-			for _, outcome := range []string{"were seen", "was skipped", "has your changes to Task", "they differ", "changed after the upload", "during step"} {
+			for _, outcome := range []string{"were seen", "skipped: unit", "has your changes to Task", "they differ", "changed during the run", "error: "} {
 				counts[outcome] += strings.Count(printed, outcome)
 			}
 		}
@@ -148,52 +155,74 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 }
 
 func TestLastLinesSayWhatHappenedToTheFiles(t *testing.T) {
-	const doubt = ", so your version may not have been tested\nThe run may not have tested all of your changes; see the warnings above\n"
-	for _, tc := range []struct{ edit, first, second, want string }{
-		{"w main.c new", ":", "cat main.c", "Your latest changes were seen by "},
-		{":", ":", "cat main.c", "Your files were seen by "},
-		{"w main.c new", "mkdir src; mv main.c src", ":", `main.c was moved or removed during step "build/s"` + doubt},
-		{"w main.c new; w gen.c new", "rm gen.c", "cp main.c gen.c", `gen.c was moved or removed during step "build/s"` + doubt},
-		{"w main.c new; w gen.c new", "rm gen.c", "git checkout -q main.c", `main.c (one of 2 altered files) was reverted during step "build/s"` + doubt},
-		{"touch -d 2001-01-01 gen.c", "rm -r ./*", ":", `gen.c was moved or removed during step "build/s"` + doubt},
+	const (
+		seen     = "Your latest changes were seen by build; not seen by unit\n"
+		altered  = "; an altered version was seen by build; not seen by unit\n"
+		doubt    = ", so your version may not have been tested\nThe uploaded files were altered during the run" + altered
+		failed   = "error: the run succeeded, but did not test your changes:\n  "
+		allow    = "\nIf that is intended, pass --allow-untested"
+		reverted = failed + `main.c was reverted during step "build/s" to the version without your changes` + allow
+		revert   = "git show origin/main:./main.c >main.c"
+	)
+	for name, tc := range map[string]struct{ edit, first, second, want string }{
+		"edit":                   {"w main.c new", ":", "cat main.c", seen},
+		"no edit":                {":", ":", "cat main.c", "Your files were seen by build; not seen by unit\n"},
+		"no edit, and a cleanup": {"touch -d 2001-01-01 gen.c", "rm -r ./*", ":", "Your files were altered during the run" + altered},
+		"git restores the edit":  {"w main.c new; w added x", "git reset -q --hard; git clean -qfdx; git stash -q", "cat main.c", seen},
+		"formatter":              {"w main.c new", "sed -i s/x/y/ main.c", "cat main.c", `main.c was rewritten during step "build/s"` + "\n" + seen},
+		"stamp after the test":   {"w main.c new", "cat main.c", "echo 1.2 >>main.c", `main.c was rewritten during step "build/s"` + "\n" + seen},
+		"cleanup after the test": {"w main.c new", "cat main.c", "rm ./*", `main.c was moved or removed during step "build/s"` + "\n" + seen},
+		"moved":                  {"w main.c new", "mkdir src; mv main.c src", ":", `millrace: warning: main.c was moved or removed during step "build/s"` + doubt},
+		"old report":             {"w report old", "echo new >report", ":", `millrace: warning: report was rewritten during step "build/s"` + doubt},
+		"reverted":               {"w main.c new", revert, "cat main.c", reverted},
+		"reverted later":         {"w main.c new", "ls", revert + "; cat main.c", reverted},
+		"commit reverted":        {"w main.c new; " + commit + " -am new", "ls", revert, reverted},
+		"deletion reverted":      {"rm main.c", "ls", revert, reverted},
+		"overwritten": {"w main.c new", "echo released >main.c", "cat main.c",
+			failed + `main.c was rewritten during step "build/s", before any other step had run on your version` + allow},
 	} {
-		n := newNamespace(t, "app/main.c=old", "app/gen.c=old")
-		shell(t, ".", "git init -q; git add .; "+commit+" -m first; cd app; "+tc.edit)
-		r, run := n.startOnWorkingTree()
-		_, first := n.runStep(run, "app", tc.first)
-		_, second := n.runStep(run, "app", tc.second)
-		printed := n.lastLines(r, "True", map[string]string{"build": first + second, "unit": ""})
-		require.Contains(t, printed, tc.want)
-		require.Equal(t, strings.Contains(printed, "not seen by build"), false)
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, "app/main.c=old", "app/gen.c=old")
+			shell(t, ".", "git init -q; git add .; "+commit+" -m first; git update-ref refs/remotes/origin/main HEAD; cd app; "+tc.edit)
+			r, run := n.startOnWorkingTree()
+			_, first := n.runStep(run, "app", tc.first)
+			_, second := n.runStep(run, "app", tc.second)
+			reports := map[string]string{"build": strings.ReplaceAll(first+second, n.volume(run, "app")+"/app/", ""), "unit": ""}
+			require.Equal(t, n.lastLines(r, "True", reports), tc.want)
+			r.plan.AllowUntested = true
+			require.Equal(t, strings.Contains(n.lastLines(r, "True", reports), "error"), false)
+		})
 	}
 }
 
-func TestEvidenceNamesTheTasksAndEachAffectedFile(t *testing.T) {
-	const doubt = ", so your version may not have been tested"
-	for reports, want := range map[string]evidence{
-		"a=s intact,b=,finally=s removed during f": {seen: []string{"a"}, unseen: []string{"b", "finally"}, anyIntact: true, anyLost: true},
-		"b=s reverted during f,c=s reverted before f": {
-			unseen: []string{"b", "c"}, anyLost: true, warnings: []string{`f was reverted during step "b/s"` + doubt},
-		},
-		"a=s removed during gen.c\nt rewritten during f g": {
-			unseen: []string{"a"}, anyLost: true,
-			warnings: []string{`gen.c was moved or removed during step "a/s"` + doubt, `f g was rewritten during step "a/t"` + doubt},
-		},
+func TestLastLineNamesTheTasksByWhatTheySaw(t *testing.T) {
+	for reports, want := range map[string]string{
+		"a=s intact,b=,finally=s removed during f":       "F were seen by a, finally; not seen by b",
+		"a=s rewritten during f,b=s rewritten before f":  "F were seen by a; an altered version was seen by b",
+		"a=s removed during f\nt removed before f,a=,b=": "F were altered during the run; an altered version was seen by a; not seen by b",
+		"a=": "",
 	} {
-		got := weighEvidence(collect.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
+		found := gatherEvidence(collect.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
 			name, report, _ := strings.Cut(entry, "=")
 			return decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {labels: {tekton.dev/pipelineTask: %s, tekton.dev/memberOf: %[1]s}},
 				status: {annotations: {%s: %q}}}`, name, crds.StatusEdits, report))
 		}))
-		require.Equal(t, fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want))
+		require.Equal(t, found.lastLine("F"), want)
 	}
 }
 
+func TestSkippedReleaseIsAFact(t *testing.T) {
+	n := newNamespace(t, "app/main=old")
+	shell(t, ".", "git init -q")
+	r, _ := n.startOnWorkingTree()
+	require.Equal(t, n.lastLines(r, "True", map[string]string{"build": "s intact\n"}), "Your latest changes were seen by build; skipped: unit\n")
+}
+
 func TestSkippedStepOfASucceededTaskIsNamed(t *testing.T) {
-	for status, want := range map[string][]string{"True": {`step "a/unit" was skipped, so it did not test your files`}, "False": nil} {
+	for status, want := range map[string][]string{"True": {`Step "a/unit" was skipped`}, "False": nil} {
 		task := decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {name: a}, spec: {workspaces: [{name: source}]},
 			status: {conditions: [{type: Succeeded, status: %q}], steps: [{name: first}, {name: unit, terminationReason: Skipped}]}}`, status))
-		require.Equal(t, weighEvidence([]runspec.Run{task}).warnings, want)
+		require.Equal(t, gatherEvidence([]runspec.Run{task}).facts, want)
 	}
 }
 
@@ -214,7 +243,7 @@ func TestIgnoredFailureIsNamed(t *testing.T) {
 		{decode[crds.TaskRun](t, fmt.Sprintf(child, "", "False", "")), "True", ""},
 	} {
 		top := decode[crds.PipelineRun](t, fmt.Sprintf(child, "{name: w}", tc.top, ""))
-		require.Equal(t, strings.Join(weighEvidence([]runspec.Run{tc.child, top}).warnings, "\n"), tc.want)
+		require.Equal(t, strings.Join(gatherEvidence([]runspec.Run{tc.child, top}).warnings, "\n"), tc.want)
 	}
 }
 
@@ -222,8 +251,7 @@ func TestLastLineNamesAnUploadedPartOfTheRepository(t *testing.T) {
 	for dir, want := range map[string]string{".": "Your latest changes", "./app": "Your latest changes in ./app"} {
 		n := newNamespace(t, "app/main", "lib/util")
 		shell(t, ".", "git init -q")
-		_, subject, _ := n.start(dir).checkLocalFiles(t.Context())
-		require.Equal(t, subject, want)
+		require.Equal(t, n.start(dir).checkLocalFiles(t.Context()).subject, want)
 	}
 }
 

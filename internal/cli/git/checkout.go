@@ -3,6 +3,8 @@ package git
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"fmt"
 	"net/url"
 	"path"
 	"regexp"
@@ -11,7 +13,9 @@ import (
 
 // A Checkout describes the commit that a work tree is on. What is unknown is empty.
 type Checkout struct {
-	Commit, Time, Tag     string
+	Commit, Time          string
+	Head                  string // differs from Commit if that is a generated commit of the changes
+	Changed               bool   // the work tree differs from Head; only package worktree sets it
 	Branch, DefaultBranch string
 	URL                   string   // of origin, or else of the first remote
 	Remotes               []string // the URLs of all remotes; see WebURL
@@ -31,14 +35,19 @@ func (c Client) Checkout(ctx context.Context) (found Checkout) {
 		}
 	}
 	found.Commit, found.Time, _ = strings.Cut(c.Line(ctx, "log", "-1", "--no-show-signature", "--format=%H %ct"), " ")
-	if found.Commit == "" {
-		return Checkout{Remotes: found.Remotes}
-	}
+	found.Head = found.Commit
 	remoteRefs := "refs/remotes/" + remote + "/"
 	found.Branch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", "HEAD"), "refs/heads/")
 	found.DefaultBranch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", remoteRefs+"HEAD"), remoteRefs)
-	found.Tag = c.Line(ctx, "tag", "--points-at", "HEAD")
 	return found
+}
+
+// LocalBase is the name under which a local run gets the default branch, if the real name could start a guarded task.
+const LocalBase = "local-base"
+
+// LocalBranch returns the name under which a local run gets the current branch. It hides the real name, which a guard may match even in part.
+func (c Checkout) LocalBranch() string {
+	return fmt.Sprintf("local-%.4x", sha256.Sum256([]byte(c.Branch)))
 }
 
 // scpAddress matches git's short form of an SSH address, [USER@]HOST:PATH.

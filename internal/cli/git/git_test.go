@@ -37,12 +37,12 @@ func TestRemoteURLLosesItsCredentials(t *testing.T) {
 func TestVariablesOfAGitHookDoNotChangeTheCheckout(t *testing.T) {
 	filetest.InNewDir(t)
 	commit := filetest.Shell(t, ".", `git init -q other; git init -qb topic; git remote add a git@host:a/fork; git remote add origin git@host:o/app.git
-		GIT_COMMITTER_DATE='1700000000 +0000' git -c user.name=n -c user.email=e commit -q --allow-empty -m m; git tag v1; git rev-parse HEAD`)
+		GIT_COMMITTER_DATE='1700000000 +0000' git -c user.name=n -c user.email=e commit -q --allow-empty -m m; git rev-parse HEAD`)
 	t.Setenv("GIT_DIR", "other/.git")
 	got := In(".").Checkout(t.Context())
 	got.Remotes = slices.Compact(got.Remotes)
 	require.Equal(t, got, Checkout{
-		Commit: strings.TrimSpace(commit), Time: "1700000000", Tag: "v1", Branch: "topic",
+		Commit: strings.TrimSpace(commit), Head: strings.TrimSpace(commit), Time: "1700000000", Branch: "topic",
 		URL: "https://host/o/app", Remotes: []string{"https://host/a/fork", "https://host/o/app"},
 	})
 }

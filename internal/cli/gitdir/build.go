@@ -14,16 +14,13 @@ import (
 // An entry of the cache is a directory with the subdirectory "git" and these files.
 const (
 	packsFile     = "packs"     // a line with the name and the commit of each pack, oldest first
-	shortenedFile = "shortened" // exists if Dir.Shortened is true
-
-	buildPrefix = "building-" // starts the name of an entry that is not complete
+	shortenedFile = "shortened" // exists if git describe prints something else than for the user, because of MaxCommits
 )
 
-// A builder fills a new .git directory. Its git commands run in that directory, without the user's configuration, and borrow the
-// user's objects. So they know no remote, hook or filter.
+// A builder fills a new .git directory, in which its git commands run.
 type builder struct {
 	*state
-	runner
+	*runner
 
 	gitDir     string
 	maxCommits int
@@ -32,18 +29,16 @@ type builder struct {
 	parents    map[string][]string // the parents of each commit in the history
 }
 
-// build creates the cache entry for s. It reuses the packs of the entry previous, which may be "".
-func build(ctx context.Context, s *state, workTree, entry, previous string, maxCommits int) error {
-	temporary, err := os.MkdirTemp(filepath.Dir(entry), buildPrefix)
+// build creates the cache entry for c. It reuses the packs of the entry previous, which may be "".
+func build(ctx context.Context, c *Commit, entry, previous string) error {
+	temporary, err := os.MkdirTemp(filepath.Dir(entry), temporaryPrefix)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(temporary) }() // if this fails, tidy deletes it later
-	b := &builder{state: s, gitDir: filepath.Join(temporary, "git"), maxCommits: maxCommits, packed: map[string]bool{}, parents: map[string][]string{}}
-	b.Dir, b.Env = workTree, []string{
-		"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "GIT_CONFIG_NOSYSTEM=1", "GIT_LITERAL_PATHSPECS=1",
-		"GIT_DIR=" + b.gitDir, "GIT_WORK_TREE=" + workTree, "GIT_ALTERNATE_OBJECT_DIRECTORIES=" + quote(s.objectsDir),
-		"GIT_CONFIG_PARAMETERS='core.packedGitWindowSize=8m' 'core.packedGitLimit=32m' 'core.deltaBaseCacheLimit=16m' 'core.bigFileThreshold=16m'",
+	s, gitDir := c.state, filepath.Join(temporary, "git")
+	b := &builder{
+		state: s, runner: c.isolatedRunner(gitDir), gitDir: gitDir, maxCommits: c.maxCommits, packed: map[string]bool{}, parents: map[string][]string{},
 	}
 	for _, dir := range []string{"objects/pack", "refs/heads", "refs/tags", "refs/remotes/origin"} {
 		b.err = cmp.Or(b.err, os.MkdirAll(filepath.Join(b.gitDir, dir), 0o755))
@@ -56,10 +51,10 @@ func build(ctx context.Context, s *state, workTree, entry, previous string, maxC
 	b.writeShallow(s.shallow)
 
 	b.packHistory(ctx, previous)
-	b.addPack(ctx, "", slices.Concat(b.writeRefs(ctx), b.writeIndex(ctx)))
-	if b.cutHistory() && s.head != "" {
-		describe := []string{"describe", "--tags", "--always"}
-		if b.run(ctx, "", describe...) != userRunner(workTree).run(ctx, "", describe...) {
+	b.addPack(ctx, "", b.writeRefs(ctx))
+	if b.cutHistory() && c.Head != "" {
+		describe := []string{"describe", "--tags", "--always", c.Head}
+		if b.run(ctx, "", describe...) != userRunner(c.workTree).run(ctx, "", describe...) {
 			b.write("../"+shortenedFile, "")
 		}
 	}
@@ -123,36 +118,4 @@ func (b *builder) writeRefs(ctx context.Context) (objects []string) {
 	}
 	b.write("packed-refs", lines.String())
 	return b.objects(ctx, annotated.String(), "--filter=tree:0") // a tag may point to another tag
-}
-
-// writeIndex writes an index with the user's entries. It has no timestamps, so it changes only if an entry does. writeIndex returns the
-// staged objects that no pack has yet.
-func (b *builder) writeIndex(ctx context.Context) (objects []string) {
-	var info, staged strings.Builder
-	var skipped, unchanged []string
-	for e := range b.entries {
-		if !e.submodule && !b.packed[e.id] {
-			fmt.Fprintln(&staged, e.id)
-		}
-		if slices.Contains(b.intentToAdd, e.name) {
-			continue
-		}
-		info.WriteString(e.info + "\x00")
-		if e.tag == "S" || e.tag == "s" {
-			skipped = append(skipped, e.name)
-		}
-		if e.tag == "h" || e.tag == "s" {
-			unchanged = append(unchanged, e.name)
-		}
-	}
-	b.run(ctx, info.String(), "update-index", "-z", "--index-info")
-	if len(b.intentToAdd) > 0 {
-		b.run(ctx, strings.Join(b.intentToAdd, "\x00"), "add", "--intent-to-add", "--force", "--pathspec-from-file=-", "--pathspec-file-nul")
-	}
-	for flag, files := range map[string][]string{"--skip-worktree": skipped, "--assume-unchanged": unchanged} {
-		if len(files) > 0 {
-			b.run(ctx, strings.Join(files, "\x00"), "update-index", flag, "-z", "--stdin")
-		}
-	}
-	return b.objects(ctx, staged.String())
 }

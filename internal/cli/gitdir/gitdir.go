@@ -1,24 +1,24 @@
-// Package gitdir builds a .git directory that is safe to upload with a work tree.
+// Package gitdir turns the user's repository into the clone that a pull request would get.
+//
+//	commit the uncommitted changes (commit.go) ─▶ generate a .git (build.go) ─▶ check out what the work tree cannot supply (checkout.go)
 //
 // Nothing is copied from the user's .git. The directory is generated from an allow-list (state.go):
 //
 //   - HEAD, the current branch, its upstream, origin's default branch, and the tags in their history
-//   - the latest MaxCommits commits of each, and the files of their tips, of HEAD's parent and of the merge bases
-//   - the index's entries, with their contents
-//   - a few settings that affect what git considers changed
+//   - the latest MaxCommits commits of each, and the files of their tips, of the merge bases and of the branch's own commits
 //
 // Guarantees:
 //
-//  1. Every object is in the index, or is reachable from a ref that the directory has.
+//  1. Every object is reachable from a ref that the directory has.
 //  2. The user's repository is only read, and git never contacts a remote.
-//  3. A directory never changes after Export has returned it.
-//  4. A new commit adds a small pack, and leaves the existing packs as they are (packs.go).
+//  3. Without changes, the commit is the user's HEAD. Otherwise its ID depends only on HEAD and on the changes.
+//  4. A directory never changes after export has returned it.
+//  5. A new commit adds a small pack, and leaves the existing packs as they are (packs.go).
 package gitdir
 
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -36,43 +36,22 @@ const (
 	// may take, or if it has been unused for abandonedAge.
 	supersededAge = 2 * time.Hour
 	abandonedAge  = 14 * 24 * time.Hour
+
+	// temporaryPrefix starts the name of a directory in the cache that counts as superseded from the start.
+	temporaryPrefix = "building-"
 )
 
-// A Dir is a generated .git directory.
-type Dir struct {
-	Path       string
-	Submodules []string // the paths of the submodules that are checked out, relative to the work tree
-	// Shortened is true if "git describe" prints something else in Path than in the user's repository, because of MaxCommits.
-	Shortened bool
-}
-
-// Export returns a .git directory for the repository whose top directory is workTree. It keeps the directory in cache, and
-// reuses it until the refs or the index change.
-func Export(ctx context.Context, workTree, cache string) (Dir, error) {
-	return export(ctx, workTree, cache, MaxCommits)
-}
-
-func export(ctx context.Context, workTree, cache string, maxCommits int) (Dir, error) {
-	prefix := filepath.Join(cache, digest(workTree)+"-")
-	// A build can take seconds, so read the state again afterwards. The user may have committed in the meantime.
-	for range 5 {
-		s, err := readState(ctx, workTree)
-		if err != nil {
-			return Dir{}, err
-		}
-		entry, now := prefix+digest(fmt.Sprint(maxCommits, *s)), time.Now()
-		if dir := filepath.Join(entry, "git"); intact(entry) && os.Chtimes(entry, now, now) == nil {
-			return Dir{Path: dir, Submodules: s.submodules(workTree), Shortened: exists(filepath.Join(entry, shortenedFile))}, nil
-		}
-		if err := os.MkdirAll(cache, 0o700); err != nil {
-			return Dir{}, err
-		}
-		if err := build(ctx, s, workTree, entry, tidy(cache, prefix), maxCommits); err != nil {
-			return Dir{}, err
-		}
+// export returns the cache entry that has the .git for c. It reuses an entry until the refs or the changes differ.
+func (c *Commit) export(ctx context.Context) (entry string, _ error) {
+	prefix, now := c.entryPrefix(), time.Now()
+	entry = prefix + digest(fmt.Sprint(c.maxCommits, *c.state))
+	if intact(entry) && os.Chtimes(entry, now, now) == nil {
+		return entry, nil
 	}
-	return Dir{}, errors.New("the repository keeps changing; wait for the running git command to finish")
+	return entry, build(ctx, c, entry, tidy(c.cache, prefix))
 }
+
+func (c *Commit) entryPrefix() string { return filepath.Join(c.cache, digest(c.workTree)+"-") }
 
 // tidy deletes old entries from the cache. It returns the most recently used entry whose path starts with prefix, or "".
 func tidy(cache, prefix string) (latest string) {
@@ -87,7 +66,7 @@ func tidy(cache, prefix string) (latest string) {
 		}
 	}
 	for name, at := range used {
-		superseded := strings.HasPrefix(name, prefix) || strings.HasPrefix(filepath.Base(name), buildPrefix)
+		superseded := strings.HasPrefix(name, prefix) || strings.HasPrefix(filepath.Base(name), temporaryPrefix)
 		if age := time.Since(at); name != latest && (age > abandonedAge || superseded && age > supersededAge) {
 			_ = os.RemoveAll(name) // the next build tries again
 		}
@@ -112,6 +91,17 @@ type runner struct {
 // userRunner returns a runner for the user's repository.
 func userRunner(workTree string) *runner { return &runner{Client: git.In(workTree)} }
 
+// isolatedRunner returns a runner for a generated gitDir. It borrows c's objects, but not the user's configuration, so it knows no
+// remote, hook or filter.
+func (c *Commit) isolatedRunner(gitDir string, env ...string) *runner {
+	return &runner{Client: git.Client{Dir: c.workTree, Env: append([]string{
+		"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "GIT_CONFIG_NOSYSTEM=1", "GIT_ATTR_NOSYSTEM=1", "GIT_LITERAL_PATHSPECS=1", "GIT_DIR=" + gitDir,
+		"GIT_ALTERNATE_OBJECT_DIRECTORIES=" + quote(c.objectsDir) + string(os.PathListSeparator) + quote(c.newObjects),
+		"GIT_CONFIG_PARAMETERS='core.packedGitWindowSize=8m' 'core.packedGitLimit=32m' 'core.deltaBaseCacheLimit=16m' 'core.bigFileThreshold=16m' " +
+			"'fastimport.unpackLimit=0'",
+	}, env...)}}
+}
+
 // run returns the output of a git command without its final newline.
 func (r *runner) run(ctx context.Context, stdin string, args ...string) string {
 	if r.err != nil {
@@ -132,4 +122,17 @@ func (r *runner) find(ctx context.Context, args ...string) string {
 		r.err = nil
 	}
 	return out
+}
+
+// runFor runs a command that reads records from standard input, each followed by a zero byte. It does nothing without records.
+func (r *runner) runFor(ctx context.Context, records []string, args ...string) string {
+	if len(records) == 0 {
+		return ""
+	}
+	return r.run(ctx, strings.Join(records, "\x00")+"\x00", args...)
+}
+
+// split returns the records in the output of a command with the option -z.
+func split(output string) []string {
+	return strings.FieldsFunc(output, func(r rune) bool { return r == 0 })
 }

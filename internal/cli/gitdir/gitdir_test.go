@@ -4,9 +4,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
+	"millrace/internal/cli/git"
 	"millrace/test/util/require"
 )
 
@@ -31,27 +33,22 @@ func isolateGit(t *testing.T) {
 		"[protocol \"file\"]\nallow = always\n[uploadpack]\nallowFilter = true\n[advice]\ndetachedHead = false\n")
 }
 
-// upload returns a copy of workTree in which each .git is a generated one.
-func upload(t *testing.T, workTree, cache string, maxCommits int) (string, Dir) {
+// upload returns a clone of workTree in which git has checked out every file.
+func upload(t *testing.T, workTree, cache string, maxCommits int) (string, *Clone) {
 	t.Helper()
-	target := t.TempDir()
-	shell(t, workTree, "tar -c --exclude=.git . | tar -xC "+target)
-	var add func(name string) Dir
-	add = func(name string) Dir {
-		dir, err := export(t.Context(), filepath.Join(workTree, name), cache, maxCommits)
-		if err != nil {
-			t.Fatal(err)
-		}
-		shell(t, target, "cp -r "+dir.Path+" "+name+"/.git")
-		for _, submodule := range dir.Submodules {
-			add(filepath.Join(name, submodule))
-		}
-		return dir
+	commit, err := CommitChanges(t.Context(), workTree, cache, "none")
+	require.NoError(t, err)
+	commit.maxCommits = maxCommits
+	clone, err := commit.Clone(t.Context(), nil)
+	require.NoError(t, err)
+	for name, dir := range clone.GitDirs {
+		shell(t, clone.Dir, "cp -r "+dir+"/. "+name)
 	}
-	return target, add(".")
+	return clone.Dir, clone
 }
 
-func TestGitPrintsWhatItPrintsLocally(t *testing.T) {
+// Guarantees 2 and 3.
+func TestGitPrintsWhatItPrintsAfterARealCommit(t *testing.T) {
 	isolateGit(t)
 	origin := t.TempDir()
 	shell(t, origin, "git init -q; c a; c d/b; git tag -am one v1; c a; git tag light; c e/f; c a")
@@ -70,7 +67,11 @@ func TestGitPrintsWhatItPrintsLocally(t *testing.T) {
 		"split index": clone + "; git update-index --split-index --index-version 4 --assume-unchanged d/b; echo hidden >>d/b" + edits,
 		"SHA-256":     "git init -q --object-format=sha256; c a; git tag -am one v1; c a; echo x >later; git add -N later" + edits,
 		"linked":      "git clone -q " + origin + " ../main:1; git -C ../main:1 worktree add -q $PWD -b linked; c x" + edits,
-		"submodule":   clone + "; git submodule -q add " + origin + " sub; git commit -qm sub; cd sub; c x; echo dirty >>a",
+		"submodule":   clone + "; git submodule -q add " + origin + " sub; git commit -qm sub; cd sub; c x",
+		"merge":       clone + "; git checkout -qb topic HEAD~2; c x; git merge -q --no-commit origin/main 2>&1",
+		"empty merge": clone + "; git checkout -qb topic HEAD~2; c x; git merge -q --no-commit -s ours origin/main 2>&1",
+		"moved":       clone + "; mv d moved; mv e/f f; rmdir e; echo file >e; rm a; mkdir a; echo x >a/x; ln -s moved d; w=$'q\"\\n\\\\'; touch \"$w\"",
+		"hook":        clone + "; printf '#!/bin/sh\\n[ -z $LOCAL ] && touch .git/ran' >.git/hooks/post-index-change; chmod +x .git/hooks/post-*" + edits,
 		"conflict":    clone + "; echo mine >a; git stash -q; c a; git stash pop -q || true",
 		"settings":    clone + `; git config core.abbrev 12; git config core.fileMode false; chmod +x a`,
 	} {
@@ -78,14 +79,17 @@ func TestGitPrintsWhatItPrintsLocally(t *testing.T) {
 			t.Parallel()
 			local := filepath.Join(t.TempDir(), "work")
 			shell(t, filepath.Dir(local), "mkdir work; cd work; "+script)
-			const fingerprint = "find . -type f -exec cksum {} + | sort"
+			const fingerprint = "find .. -printf '%p %T@ %s\\n' | sort; find .. -type f -exec cksum {} + | sort"
 			before := shell(t, local, fingerprint)
 			uploaded, _ := upload(t, local, t.TempDir(), MaxCommits)
 			require.Equal(t, shell(t, local, fingerprint), before)
-			const commands = `for command in 'describe --tags --dirty' describe diff 'diff HEAD' 'diff --cached' status 'rev-parse HEAD' 'log -1' \
-				'log --oneline' 'show --stat' 'diff origin/main' 'diff origin/HEAD...HEAD'; do echo "# $command"
-				out=$(git $command 2>&1) && echo "$out"; done
-				echo step >>a; git diff a`
+			shell(t, local, `export LOCAL=1 GIT_AUTHOR_NAME='millrace run' GIT_AUTHOR_EMAIL=millrace@localhost
+				export GIT_AUTHOR_DATE="$(git log -1 --format=%ct 2>/dev/null || echo `+rootTime+`) +0000"
+				eval "$(export -p | grep GIT_AUTHOR | sed s/AUTHOR/COMMITTER/)"
+				git update-index --no-assume-unchanged d/b 2>&1 || :; git add -A; git commit -qm '`+message+`' || :`)
+			const commands = `for command in 'describe --tags --dirty' describe diff 'diff HEAD' 'diff --cached' 'status --short' 'rev-parse HEAD' 'log -1' \
+				'log --oneline' 'show --stat' 'diff origin/main' 'diff origin/HEAD...HEAD' 'log -p origin/main..' 'rev-parse @{upstream}' 'ls-files -sv'
+				do echo "# $command"; out=$(git $command 2>&1) && echo "$out"; done; :`
 			require.Equal(t, shell(t, uploaded, commands), shell(t, local, commands))
 		})
 	}
@@ -100,7 +104,8 @@ func TestNothingPrivateIsIncluded(t *testing.T) {
 		git checkout -qb SECRET; c SECRET; git tag -am SECRET SECRET-tag; git checkout -q main
 		echo SECRET amended >b; git add b; git commit -qm b; echo SECRET staged >c; git add c`)
 	upload(t, local, cache, MaxCommits)
-	shell(t, local, "git rm -qf b c; git commit -q --amend --allow-empty -m b")
+	shell(t, local, `git rm -qf b c; git commit -q --amend --allow-empty -m b
+		echo .env >.gitignore; echo SECRET >.env; echo SECRET >d; git add d; echo harmless >d`)
 	uploaded, _ := upload(t, local, cache, MaxCommits)
 	require.Equal(t, shell(t, uploaded, `{ git cat-file --batch-all-objects --batch; find .git -type f -exec cat {} +; } | grep -ac SECRET || true
 		find .git -type f -not -path '*/pack/*' | LC_ALL=C sort | xargs`), "0\n.git/HEAD .git/config .git/index .git/packed-refs\n")
@@ -112,7 +117,7 @@ func TestLargePackSurvivesEverydayWork(t *testing.T) {
 	shell(t, local, "git init -q; head -c 200000 /dev/urandom >big; git add big; c a; c a")
 	large := func() string {
 		uploaded, _ := upload(t, local, cache, MaxCommits)
-		require.Equal(t, shell(t, uploaded, "git diff HEAD; git show"), shell(t, local, "git diff HEAD; git show"))
+		require.Equal(t, shell(t, uploaded, "git status --short; git show HEAD:a"), shell(t, local, "cat a"))
 		return shell(t, uploaded, "find .git -size +100k -exec cksum {} +")
 	}
 	first := large()
@@ -130,9 +135,23 @@ func TestLongHistoryIsShortened(t *testing.T) {
 	local := t.TempDir()
 	shell(t, local, "git init -q; c a; c a; git tag v1; c a; c a; c a")
 	for maxCommits, want := range map[int]string{1: "2 true", 3: "4 false"} { // HEAD's parent has its own limit
-		uploaded, dir := upload(t, local, t.TempDir(), maxCommits)
+		uploaded, clone := upload(t, local, t.TempDir(), maxCommits)
 		got := strings.TrimSpace(shell(t, uploaded, "git rev-list --count HEAD"))
-		require.Equal(t, got+" "+map[bool]string{true: "true", false: "false"}[dir.Shortened], want)
+		require.Equal(t, got+" "+strconv.FormatBool(len(clone.Warnings) > 0), want)
+	}
+}
+
+func TestHeadLeavesTheDefaultBranch(t *testing.T) {
+	isolateGit(t)
+	origin := t.TempDir()
+	shell(t, origin, "git init -qb trunk; c a; git branch topic; git branch master")
+	for branch, want := range map[string]string{"trunk": "local-", "master": "local-", "topic": "topic\n"} {
+		local := t.TempDir()
+		shell(t, local, "git clone -qb "+branch+" "+origin+" .; echo edit >a")
+		uploaded, _ := upload(t, local, t.TempDir(), MaxCommits)
+		guessed := git.Checkout{Branch: branch}.LocalBranch()
+		got := shell(t, uploaded, "git diff --name-only origin/"+git.LocalBase+"..."+guessed+"; git branch --show-current")
+		require.Contains(t, got, "a\n"+want)
 	}
 }
 
@@ -141,7 +160,7 @@ func TestSubdirectoryIsRejected(t *testing.T) {
 	local := t.TempDir()
 	shell(t, local, "git init -q; mkdir -p sub/.git")
 	cache := t.TempDir()
-	if _, err := Export(t.Context(), local+"/sub", cache); err == nil || !strings.Contains(err.Error(), "is not the top directory") {
+	if _, err := CommitChanges(t.Context(), local+"/sub", cache, "none"); err == nil || !strings.Contains(err.Error(), "is not the top directory") {
 		t.Errorf("got %v", err)
 	}
 	if entries, _ := os.ReadDir(cache); len(entries) > 0 {

@@ -14,10 +14,13 @@ import (
 
 // The objects are stored in layers. Each pack belongs to a commit, and holds what the earlier packs lack of that commit's files and history.
 // The next build keeps the pack if the commit is still in the history. So a new commit costs one small pack, and an amended
-// commit disappears. The last pack holds the tags and the staged files, and is always built again.
+// commit disappears. The last pack holds the tags, and is always built again.
 
 // maxPacks limits the number of packs. If there are more, a build keeps only the first, which is the large one.
 const maxPacks = 30
+
+// maxOwnCommits limits how many of the branch's own commits have their files, which a step needs to show or scan each commit of a pull request.
+const maxOwnCommits = 100
 
 type pack struct {
 	name   string
@@ -65,11 +68,11 @@ func (b *builder) tips(ctx context.Context) (commits []string) {
 			}
 		}
 	}
-	if b.head != "" {
-		commits = append(commits, b.find(ctx, "rev-parse", "--quiet", "--verify", b.head+"^"), b.head)
+	if b.usersHead != "" {
+		commits = append(commits, b.find(ctx, "rev-parse", "--quiet", "--verify", b.usersHead+"^"), b.usersHead)
 	}
 	seen := map[string]bool{"": true}
-	return slices.DeleteFunc(append(commits, others...), func(id string) bool {
+	return slices.DeleteFunc(slices.Concat(commits, others, b.merged, []string{b.head}), func(id string) bool {
 		defer func() { seen[id] = true }()
 		return seen[id]
 	})
@@ -89,8 +92,22 @@ func (b *builder) packHistory(ctx context.Context, previous string) {
 		b.keepPacks(ctx, previous)
 	}
 	for i, tip := range tips {
-		b.addPack(ctx, tip, append(histories[i], b.objects(ctx, tip+"\n")...))
+		commits := tip + "\n"
+		if tip == b.usersHead {
+			commits += b.ownCommits(ctx)
+		}
+		b.addPack(ctx, tip, append(histories[i], b.objects(ctx, commits)...))
 	}
+}
+
+// ownCommits returns a line for each commit that the user's HEAD has and origin's default branch lacks, and for their parents.
+func (b *builder) ownCommits(ctx context.Context) (lines string) {
+	base := cmp.Or(b.branches[b.symrefs[originHead]], b.branches["refs/remotes/origin/main"], b.branches["refs/remotes/origin/master"])
+	if base == "" {
+		return ""
+	}
+	commits := strings.Fields(b.run(ctx, "", "rev-list", "--parents", "--max-count="+strconv.Itoa(maxOwnCommits), b.usersHead, "^"+base, "--"))
+	return strings.Join(slices.DeleteFunc(commits, func(id string) bool { return !b.inHistory(id) }), "\n")
 }
 
 func (b *builder) keepPacks(ctx context.Context, previous string) {

@@ -6,34 +6,38 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"millrace/internal/cli/git"
 )
 
 const originHead = "refs/remotes/origin/HEAD"
 
-// A state holds all that is read from the user's repository, except for the objects. Equal states give equivalent directories.
+// A state holds all that is read from the user's repository, except for the objects and the index. Equal states give equivalent directories.
 type state struct {
-	objectsDir string
-	head       string            // the commit, or "" on an unborn branch
+	objectsDir, indexFile string
+	isSHA256, sparse      bool
+	config                string
+
+	head, time string            // the commit, or "" on an unborn branch, and its time
+	merged     []string          // the other parents, during a merge
+	usersHead  string            // head before moveHead
 	symrefs    map[string]string // the targets of HEAD and originHead, if they are symbolic
 	branches   map[string]string // the commit of each allowed branch, by full name
+	upstream   []string          // the current branch's upstream: its local ref, its ref on the remote, and the remote
 	tags       map[string]string // the object of each tag, by full name
 	tagged     map[string]string // the object that each annotated tag finally points to
 	shallow    []string
-	config     string
-
-	index       string   // the output of git ls-files -z --stage -v
-	intentToAdd []string // the files of git add -N
 }
 
 func readState(ctx context.Context, workTree string) (*state, error) {
 	git := userRunner(workTree)
-	paths := strings.Split(git.run(ctx, "", "rev-parse", "--show-cdup", "--git-path", "objects", "--git-path", "shallow"), "\n")
+	paths := strings.Split(git.run(ctx, "", "rev-parse", "--show-cdup",
+		"--git-path", "objects", "--git-path", "index", "--git-path", "shallow", "--git-path", "MERGE_HEAD"), "\n")
 	if git.err != nil {
 		return nil, git.err
-	} else if len(paths) != 3 || paths[0] != "" {
+	} else if len(paths) != 5 || paths[0] != "" {
 		return nil, fmt.Errorf("%s is not the top directory of a git repository", workTree)
 	}
 	for i, name := range paths {
@@ -41,16 +45,16 @@ func readState(ctx context.Context, workTree string) (*state, error) {
 			paths[i] = filepath.Join(workTree, name)
 		}
 	}
-	shallow, _ := os.ReadFile(paths[2]) // only a shallow clone has this file
-	s := &state{objectsDir: paths[1], shallow: strings.Fields(string(shallow))}
-	upstream := s.readRefs(ctx, git)
-	s.config = s.readSettings(ctx, git) + upstream
-	s.readIndex(ctx, git)
+	shallow, _ := os.ReadFile(paths[3]) // only a shallow clone has this file
+	merged, _ := os.ReadFile(paths[4])  // likewise for a merge
+	s := &state{objectsDir: paths[1], indexFile: paths[2], shallow: strings.Fields(string(shallow)), merged: strings.Fields(string(merged))}
+	s.readRefs(ctx, git)
+	s.readSettings(ctx, git)
 	return s, git.err
 }
 
-// readRefs reads the allowed refs. It returns the configuration that connects the current branch to its upstream, without any URL.
-func (s *state) readRefs(ctx context.Context, git *runner) (config string) {
+// readRefs reads the allowed refs.
+func (s *state) readRefs(ctx context.Context, git *runner) {
 	s.symrefs, s.branches, s.tags, s.tagged = map[string]string{}, map[string]string{}, map[string]string{}, map[string]string{}
 	branch := git.find(ctx, "symbolic-ref", "--quiet", "HEAD")
 	if branch != "" {
@@ -64,11 +68,7 @@ func (s *state) readRefs(ctx context.Context, git *runner) (config string) {
 		case f[0] == originHead && f[1] != "":
 			s.symrefs[originHead], allowed = f[1], append(allowed, f[1])
 		case f[0] == branch && f[2] != "":
-			allowed = append(allowed, f[2])
-			config = fmt.Sprintf("[branch %s]\n\tremote = %s\n\tmerge = %s\n", quote(strings.TrimPrefix(branch, "refs/heads/")), quote(f[4]), quote(f[3]))
-			if f[4] != "." {
-				config += fmt.Sprintf("[remote %s]\n\tfetch = %s\n", quote(f[4]), quote("+"+f[3]+":"+f[2]))
-			}
+			s.upstream, allowed = f[2:], append(allowed, f[2])
 		}
 	}
 	for line := range strings.Lines(git.find(ctx, "show-ref", "--head", "--dereference")) {
@@ -85,68 +85,54 @@ func (s *state) readRefs(ctx context.Context, git *runner) (config string) {
 			s.tags[tag] = id
 		}
 	}
-	return config
 }
 
-// quote quotes a string for a git configuration file, or for a list of object directories.
+// moveHead makes commit the tip of the current branch. A pull request cannot come from the default branch, so HEAD leaves that one.
+// It also adds the branches that the run's guessed values name.
+func (s *state) moveHead(commit string) {
+	const heads, origin = "refs/heads/", "refs/remotes/origin/"
+	branch := strings.TrimPrefix(s.symrefs["HEAD"], heads)
+	local := git.Checkout{Branch: branch}.LocalBranch()
+	if s.usersHead, s.head = s.head, commit; commit == "" {
+		return
+	}
+	if branch == "main" || branch == "master" || origin+branch == s.symrefs[originHead] {
+		branch, s.symrefs["HEAD"] = local, heads+local
+	}
+	s.branches[heads+local], s.branches[heads+cmp.Or(branch, local)] = commit, commit
+	if base := s.branches[s.symrefs[originHead]]; base != "" {
+		s.branches[heads+git.LocalBase], s.branches[origin+git.LocalBase] = base, base
+	}
+	if len(s.upstream) > 0 { // without any URL
+		ref, remoteRef, remote := s.upstream[0], s.upstream[1], s.upstream[2]
+		s.config += fmt.Sprintf("[branch %s]\n\tremote = %s\n\tmerge = %s\n", quote(branch), quote(remote), quote(remoteRef))
+		if remote != "." {
+			s.config += fmt.Sprintf("[remote %s]\n\tfetch = %s\n", quote(remote), quote("+"+remoteRef+":"+ref))
+		}
+	}
+}
+
+// quote quotes a string for a git configuration file, for a list of object directories, or for git fast-import.
 func quote(text string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(text) + `"`
 }
 
-// readSettings returns the start of the configuration file.
-func (s *state) readSettings(ctx context.Context, git *runner) string {
-	core, version, extensions := "", 0, ""
-	setting := regexp.MustCompile(`(?m)^(\w+)\.(\w+)(?: (\w+))?$`)
-	settings := git.find(ctx, "config", "--get-regexp", `^(core\.(autocrlf|eol|filemode|sparsecheckout|symlinks)|extensions\.objectformat)$`)
-	for _, match := range setting.FindAllStringSubmatch(settings, -1) {
-		if line := fmt.Sprintf("\t%s = %s\n", match[2], cmp.Or(match[3], "true")); match[1] == "core" {
-			core += line
-		} else {
-			version, extensions = 1, "[extensions]\n"+line
-		}
+// readSettings sets s.config. It leaves out the user's settings for line endings, modes and symlinks, because a clone on Linux lacks them.
+func (s *state) readSettings(ctx context.Context, git *runner) {
+	// An upload keeps a file's size and time, but not its inode.
+	core, version, extensions := "\tbare = false\n\tcheckStat = minimal\n\ttrustctime = false\n", 0, ""
+	if s.sparse = git.find(ctx, "config", "--bool", "core.sparseCheckout") == "true"; s.sparse {
+		core += "\tsparseCheckout = true\n"
+	}
+	if s.isSHA256 = git.find(ctx, "config", "extensions.objectFormat") == "sha256"; s.isSHA256 {
+		version, extensions = 1, "[extensions]\n\tobjectFormat = sha256\n"
 	}
 	if s.head != "" { // by default, git chooses the length from the number of objects, and the generated directory has fewer
-		core += fmt.Sprintf("\tabbrev = %d\n", len(git.run(ctx, "", "rev-parse", "--short", s.head)))
+		var short string
+		short, s.time, _ = strings.Cut(git.run(ctx, "", "log", "-1", "--no-show-signature", "--format=%h %ct", s.head, "--"), " ")
+		core += fmt.Sprintf("\tabbrev = %d\n", len(short))
 	}
 	// Garbage collection would fail, because older commits lack their files.
-	return fmt.Sprintf("[core]\n\trepositoryformatversion = %d\n\tbare = false\n%s%s[gc]\n\tauto = 0\n[maintenance]\n\tauto = false\n"+
+	s.config = fmt.Sprintf("[core]\n\trepositoryformatversion = %d\n%s%s[gc]\n\tauto = 0\n[maintenance]\n\tauto = false\n"+
 		"[submodule]\n\tactive = .\n", version, core, extensions)
-}
-
-func (s *state) readIndex(ctx context.Context, git *runner) {
-	s.index = git.run(ctx, "", "ls-files", "-z", "--stage", "-v")
-	// An entry of git add -N has the ID of the empty file. These are the starts of that ID with SHA-1 and SHA-256.
-	if strings.Contains(s.index, " e69de29bb2d1d643") || strings.Contains(s.index, " 473a0f4c3be8a936") {
-		s.intentToAdd = names(git.run(ctx, "", "diff-files", "-z", "--name-only", "--diff-filter=A", "--ignore-submodules"))
-	}
-}
-
-func names(list string) []string {
-	return strings.FieldsFunc(list, func(r rune) bool { return r == 0 })
-}
-
-// An indexEntry is one line of state.index.
-type indexEntry struct {
-	tag       string // "S" or "s" for skip-worktree, and lower case for assume-unchanged
-	info      string // the input for git update-index --index-info
-	id, name  string
-	submodule bool
-}
-
-func (s *state) entries(yield func(indexEntry) bool) {
-	for line := range strings.SplitSeq(s.index, "\x00") {
-		details, name, _ := strings.Cut(line, "\t")
-		if f := strings.Fields(details); len(f) == 4 && !yield(indexEntry{f[0], line[2:], f[2], name, f[1] == "160000"}) {
-			return
-		}
-	}
-}
-
-func (s *state) submodules(workTree string) (paths []string) {
-	for e := range s.entries {
-		if e.submodule && exists(filepath.Join(workTree, e.name, ".git")) {
-			paths = append(paths, e.name)
-		}
-	}
-	return slices.Compact(paths) // a conflict has several entries
 }

@@ -207,7 +207,7 @@ func (t *sourceTask) fetchByParams() fetch {
 	return f
 }
 
-// commitDirs returns the directories of a workspace in which t may clone a repository, or check out a commit. An unknown one has a $.
+// commitDirs returns the directories of a workspace in which t may clone a repository. An unknown one has a $.
 func (t *sourceTask) commitDirs(workspace string) (dirs []string) {
 	found := t.fetches()
 	if len(found) == 0 && len(t.names) > 1 && slices.ContainsFunc(t.names[1:], cloneName.MatchString) {

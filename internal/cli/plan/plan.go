@@ -37,6 +37,7 @@ type Arguments struct {
 	ServiceAccount     string
 	StorageClass       string
 	Debug              bool
+	AllowUntested      bool     // succeed although something else ran in place of the user's changes
 	AllowClone         bool     // let a task clone a repository over uploaded files
 	CloneTasks         []string // the tasks or steps that the working tree replaces, or CloneAuto or CloneNone
 
@@ -52,6 +53,7 @@ type Input struct {
 	Definitions *definitions.Set
 	WorkingTree *WorkingTree      // nil if the run stays as written
 	Uploads     []worktree.Source // the directories in Arguments.Workspaces
+	Uploaded    *git.Checkout     // describes WorkingTree, or else the first of Uploads that is a repository; may be nil
 	Outputs     []Output
 	Secrets     map[string]*Secret // by the name that the YAML uses
 	ReadAt      time.Time
@@ -71,8 +73,11 @@ type Plan struct {
 	Outputs []Output
 	Secrets []corev1.Secret
 	Debug   bool
-	Files   []string  // the files that the command has read definitions from
-	ReadAt  time.Time // a download keeps the files that changed later
+	// AllowUntested and AllowClone are the flags of those names.
+	AllowUntested, AllowClone bool
+
+	Files  []string  // the files that the command has read definitions from
+	ReadAt time.Time // a download keeps the files that changed later
 
 	Findings []lint.Finding
 	Summary  []string // what runs, on which files, and which values were guessed
@@ -125,11 +130,14 @@ func New(in Input) (*Plan, error) {
 	if err := cmp.Or(missing, p.addTransfers(set.Target.Typed), p.addSecrets(in.Secrets)); err != nil {
 		return p, err
 	}
+	p.Warnings = append(p.Warnings, p.serverClones(in.WorkingTree)...)
+	p.noteCheckout(in.Uploaded)
 	return p, p.verifyAsWritten()
 }
 
 func newEmbedder(in *Input) *embedder {
 	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
+	p.AllowUntested, p.AllowClone = in.AllowUntested, in.AllowClone
 	p.inputs, p.Files = in.Definitions, collect.Map(in.Definitions.Objects, (*lint.Object).File)
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}
 }

@@ -9,7 +9,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/cli/definitions"
-	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
@@ -43,9 +42,7 @@ func fromText(files string) definitions.Source {
 // read returns the input for New, as the command does.
 func read(t *testing.T, source definitions.Source, args Arguments) Input {
 	t.Helper()
-	set, err := definitions.Load(t.Context(), source)
-	require.NoError(t, err)
-	in := Input{Arguments: args, Definitions: set}
+	in := Input{Arguments: args}
 	for _, flag := range args.Workspaces {
 		if name, value, _ := strings.Cut(flag, "="); worktree.IsSource(flag) {
 			upload, err := worktree.ParseSource(name, value)
@@ -54,9 +51,13 @@ func read(t *testing.T, source definitions.Source, args Arguments) Input {
 		}
 	}
 	if source.Root != "" {
-		tree, err := worktree.ParseSource("", source.Root)
-		in.WorkingTree = &WorkingTree{tree, err, git.In(source.Root).Checkout(t.Context())}
+		tree, err := worktree.ParseWorkingTree(source.Root)
+		in.WorkingTree = &WorkingTree{tree, err, tree.Checkout(t.Context())}
+		source.Uploaded = &in.WorkingTree.Checkout
 	}
+	var err error
+	in.Definitions, err = definitions.Load(t.Context(), source)
+	require.NoError(t, err)
 	return in
 }
 

@@ -14,6 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/variables"
@@ -80,7 +81,9 @@ func (e *embedder) findInRepository(kind string, remote crds.ResolverRef) (local
 		return local, nil
 	case !own:
 		why = "its URL may be another repository's"
-	case !slices.Contains([]string{"", "HEAD", "main", "master", checkout.Branch, checkout.DefaultBranch, checkout.Commit}, revision):
+	case !slices.Contains([]string{
+		"", "HEAD", "main", "master", checkout.Branch, checkout.DefaultBranch, checkout.Commit, checkout.LocalBranch(), git.LocalBase,
+	}, revision):
 		why = "it names the revision " + revision
 	case file == nil || len(file.Objects) != 1 || file.Objects[0].Kind != kind:
 		why = "no local file of that path holds just that " + kind

@@ -38,13 +38,13 @@ var (
 
 // A script holds what the commands of one step do.
 type script struct {
-	clones      []gitClone
-	suspected   []string // the directories that may get a commit in a way that the planner cannot replace
-	deleted     []string
-	resets      bool   // it may replace the files of a work tree with those of a commit
-	readsCommit string // a git command that takes files from a commit, and leaves the work tree as it is
-	pushes      bool
-	doesMore    bool // it has a command that is not housekeeping
+	clones     []gitClone
+	suspected  []string // the directories that may get a clone in a way that the planner cannot replace
+	checkedOut []string // the directories in which it may check out another commit
+	deleted    []string
+	resets     bool // it may replace the files of a work tree with those of a commit
+	pushes     bool
+	doesMore   bool // it has a command that is not housekeeping
 
 	// The other fields are the state of the shell.
 	dir          string
@@ -212,8 +212,7 @@ func (s *script) unknownCommand(line string) {
 	}
 	wrapped := script{dir: s.dir}
 	wrapped.git(words[i+1:])
-	s.suspected = slices.Concat(s.suspected, wrapped.suspected, collect.Map(wrapped.clones, func(c gitClone) string { return c.dir }))
-	s.readsCommit = cmp.Or(s.readsCommit, wrapped.readsCommit)
+	s.suspected = append(s.suspected, collect.Map(wrapped.clones, func(c gitClone) string { return c.dir })...)
 }
 
 func isShellCommandOption(arg string) bool {
@@ -263,12 +262,9 @@ func (s *script) git(args []string) {
 	}
 	operands = append(operands, "", "", "", "") // so that a missing operand is empty
 	subcommand := operands[0]
-	if readsCommit(operands) {
-		s.readsCommit = "git " + subcommand
-	}
 	namesCommit := !slices.Contains([]string{"", ".", "HEAD"}, operands[1]) && !slices.Contains(args, "--")
 	if subcommand == "pull" || namesCommit && slices.Contains([]string{"checkout", "switch", "reset"}, subcommand) {
-		s.suspected = append(s.suspected, s.dir)
+		s.checkedOut = append(s.checkedOut, s.dir)
 	}
 	switch subcommand {
 	case "clone":
@@ -293,21 +289,5 @@ func (s *script) git(args []string) {
 	default:
 		s.pushes = s.pushes || subcommand == "push"
 		s.doesMore = s.doesMore || subcommand != "" && !slices.Contains(gitHousekeeping, subcommand)
-	}
-}
-
-// readsCommit reports whether a git command takes files from a local commit or from the index. operands starts with the subcommand.
-func readsCommit(operands []string) bool {
-	switch operands[0] {
-	case "archive", "checkout-index", "bundle":
-		return true
-	case "worktree":
-		return operands[1] == "add"
-	case "show", "cat-file":
-		return strings.Contains(operands[1]+operands[2], ":")
-	case "clone":
-		return slices.ContainsFunc([]string{".", "/", "file:", "$PWD"}, func(start string) bool { return strings.HasPrefix(operands[1], start) })
-	default:
-		return false
 	}
 }

@@ -55,9 +55,9 @@ type substitution struct {
 }
 
 func newSubstitution(c git.Checkout) *substitution {
-	facts := commitFacts{c.Commit, c.Time, c.Branch, c.URL}
-	if strings.Contains(facts.branch, "$") { // it could start a variable
-		facts.branch = ""
+	facts := commitFacts{commit: c.Commit, time: c.Time, url: c.URL}
+	if c.Commit != "" {
+		facts.branch = c.LocalBranch()
 	}
 	return &substitution{
 		facts: facts, tasksLeftOut: map[string]bool{}, steps: map[string][]int{}, stepNames: map[string][]string{}, stepResults: map[string]constants{},

@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/uploads"
@@ -108,6 +109,22 @@ func (p *Plan) addTransfers(written metav1.Object) error {
 	}
 	p.shareUploads(runspec.Bindings(written))
 	return cmp.Or(p.keepCaches(), p.checkOutputs())
+}
+
+// noteCheckout records the branch and the commit of the uploaded repository, for millrace list. c may be nil.
+func (p *Plan) noteCheckout(c *git.Checkout) {
+	annotations := p.Run.GetAnnotations()
+	delete(annotations, crds.AnnotationLocalBranch) // a run that was exported from a cluster may have them
+	delete(annotations, crds.AnnotationLocalCommit)
+	if c == nil || c.Head == "" {
+		return
+	}
+	if annotations[crds.AnnotationLocalCommit] = c.Head; c.Changed {
+		annotations[crds.AnnotationLocalCommit] += "+"
+	}
+	if c.Branch != "" {
+		annotations[crds.AnnotationLocalBranch] = c.Branch
+	}
 }
 
 func (p *Plan) checkOutputs() error {

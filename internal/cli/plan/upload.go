@@ -55,8 +55,8 @@ func (p *planner) upload(f fetch) error {
 	default:
 		s.Into, s.Options = dir, s.Options+",into="+dir
 	}
-	if p.facts.commit != "" && s.IsRepository && s.Dir == tree.Dir && !strings.Contains(s.Options, ",git=") {
-		s.Git, s.Options = true, s.Options+",git=true"
+	if tree.Commit != nil && s.Dir == tree.Dir && !strings.Contains(s.Options, ",git=") {
+		s.Git, s.Commit, s.Options = true, tree.Commit, s.Options+",git=true"
 	}
 	p.uploads[f.workspace] = f.dir
 	return nil

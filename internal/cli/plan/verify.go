@@ -14,6 +14,7 @@ import (
 	"millrace/internal/api/reference"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 )
@@ -50,11 +51,11 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	}
 	switch {
 	case len(run.Status.ChildReferences) > 0 || len(run.Status.SkippedTasks) == 0:
-		return slices.Concat(warnings, skipped, p.skippedUsers(run, children)), err
+		return append(warnings, skipped...), err
 	case len(skipped) > 0:
 		return nil, errors.New(strings.Join(skipped, "\n"))
 	default:
-		return append(warnings, "every task was skipped, so nothing ran"), err
+		return nil, errors.New("every task was skipped, so nothing ran; pass the -p or --placeholder values that let a task run")
 	}
 }
 
@@ -101,35 +102,21 @@ func omittedEdits(earlierJSON string, spec *crds.PipelineSpec, args Arguments, i
 	return names
 }
 
-// SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload, without --allow-clone.
+// SeemsToReplaceUpload reports whether a task of the completed run seems to have put a commit in place of an upload.
+// It only tells why files are gone, because a step that moves them or cleans up also removes them.
 func (p *Plan) SeemsToReplaceUpload(completed runspec.Run, children []runspec.Run) bool {
 	executed := asExecuted(completed, children)
-	return !p.args.AllowClone &&
-		slices.ContainsFunc(p.Uploaded(), func(upload string) bool { return len(p.checkClones(p.users(executed, upload), upload, false)) > 0 })
+	return slices.ContainsFunc(p.Uploaded(), func(upload string) bool {
+		users := p.users(executed, upload)
+		return len(p.checkClones(users, upload, false)) > 0 || slices.ContainsFunc(users, func(t *sourceTask) bool { return t.checksOut(upload) })
+	})
 }
 
-// skippedUsers returns a warning for each skipped task that would have mounted an upload. In a nested pipeline, any workspace may be one.
-func (p *Plan) skippedUsers(top *crds.PipelineRun, children []runspec.Run) (warnings []string) {
-	mounts := p.uploadMounts()
-	for _, run := range append([]runspec.Run{top}, children...) {
-		run, ok := run.(*crds.PipelineRun)
-		if !ok || len(p.Uploads) == 0 {
-			continue
-		}
-		for _, task := range runspec.Tasks(cmp.Or(run.Status.PipelineSpec, run.Spec.PipelineSpec, &crds.PipelineSpec{})) {
-			if slices.Contains(p.args.Only, task.Name) || dependsOnOutcome(task) {
-				continue
-			}
-			var t sourceTask
-			t.bind(task, mounts, valuesOf())
-			i := slices.IndexFunc(run.Status.SkippedTasks, func(s crds.SkippedTask) bool { return s.Name == task.Name })
-			if i >= 0 && (len(t.mounts) > 0 || run != top && len(run.Spec.Workspaces) > 0) {
-				warnings = append(warnings,
-					fmt.Sprintf("task %q was skipped (%s), so it did not test your files", task.Name, run.Status.SkippedTasks[i].Reason))
-			}
-		}
-	}
-	return warnings
+// checksOut reports whether t may check out another commit in an upload.
+func (t *sourceTask) checksOut(upload string) bool {
+	return !t.final && slices.ContainsFunc(t.scripts(), func(s *script) bool {
+		return slices.ContainsFunc(s.checkedOut, func(dir string) bool { in, _ := t.locate(dir); return in == upload })
+	})
 }
 
 // dependsOnOutcome reports whether a task is guarded by the status of other tasks, as a finally task that reports a failure is.
@@ -169,7 +156,7 @@ func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, 
 			return slices.ContainsFunc(users, func(t *sourceTask) bool { return t.sees(upload, file) })
 		})
 		switch unused := fmt.Sprintf("no task that runs uses the workspace %q, so the result does not depend on the upload", upload); {
-		case len(users) == 0 && p.args.substitution != nil:
+		case len(users) == 0 && (p.args.substitution != nil || len(changed[upload]) > 0):
 			err = errors.Join(err, errors.New(unused+"; check the -w flag and the tasks' when expressions"))
 		case len(users) == 0:
 			warnings = append(warnings, unused)
@@ -177,19 +164,26 @@ func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, 
 			warnings = append(warnings, fmt.Sprintf("no task's subPath has your changes to %s", collect.List(unmounted)))
 		}
 		if !p.args.AllowClone {
-			warnings = slices.Concat(warnings, p.checkClones(users, upload, true), commitReaders(users))
+			warnings = append(warnings, p.checkClones(users, upload, true)...)
 		}
 	}
 	return warnings, err
 }
 
-// commitReaders returns a warning for each step that copies files out of git. The steps' own check cannot tell which files such a step uses.
-func commitReaders(tasks []*sourceTask) (warnings []string) {
-	for _, t := range tasks {
-		for i, s := range t.scripts() {
-			if s.readsCommit != "" {
-				warnings = append(warnings, fmt.Sprintf("%s runs %s, whose files lack your uncommitted changes; commit them first, or pass --allow-clone if "+
-					"they do not matter there", fetch{task: t, step: i}, s.readsCommit))
+// serverClones returns a warning for each clone that asks a server for a revision that only this run has.
+func (p *Plan) serverClones(tree *WorkingTree) (warnings []string) {
+	if tree == nil || tree.Checkout.Commit == "" {
+		return nil
+	}
+	local := []string{git.LocalBase, tree.Checkout.LocalBranch()}
+	if c := tree.Checkout; c.Commit != c.Head {
+		local = append(local, c.Commit)
+	}
+	for _, t := range p.sourceTasks(p.Run, nil) {
+		for _, f := range t.fetches() {
+			if slices.Contains(local, f.revision) && git.WebURL(f.url) != nil {
+				warnings = append(warnings, fmt.Sprintf("%s clones %s, which the server lacks because it stands for your files; "+
+					"pass a pushed revision with the flag that the line \"Supplied\" shows", f, f.revision))
 			}
 		}
 	}

@@ -21,8 +21,7 @@ const (
 
 	mayReplace = `task "first" may put a commit in "." of workspace "source", in place of your files; ` +
 		`if so, leave it out with --skip or --clone-task; --allow-clone turns this warning off`
-	skippedTest = `task "test" was skipped (Because), so it did not test your files`
-	unused      = `no task that runs uses the workspace "source", so the result does not depend on the upload`
+	unused = `no task that runs uses the workspace "source", so the result does not depend on the upload`
 )
 
 func withTasks(tasks string) string {
@@ -105,7 +104,7 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 			files: withSpec("Task", "t", `workspaces: [{name: source, mountPath: /src}], steps: [{image: i, command: [git, clone, url, /src]}]`),
 			want:  strings.Replace(mayReplace, `task "first"`, "the task", 1),
 		},
-		"another commit":            {files: beforeTest(inline("git checkout main; make")), want: mayReplace},
+		"another commit":            {files: beforeTest(inline("git checkout main; make"))},
 		"source in an OCI artifact": {files: withTasks(`{name: first, taskRef: {name: git-clone-oci-ta}}`), want: unused},
 		"--only is skipped": {
 			files: beforeTest(`taskRef: {name: lint}, when: [{input: $(params.fetch), operator: in, values: ["yes"]}]`),
@@ -153,13 +152,14 @@ func TestVerifyFindsWhatWouldReplaceAnUpload(t *testing.T) {
 func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 	filetest.InNewDir(t)
 	const (
-		bothRan   = `childReferences: [{name: c, pipelineTaskName: first}, {name: t, pipelineTaskName: test}]`
-		firstRan  = `childReferences: [{name: c, pipelineTaskName: first}], skippedTasks: [{name: test, reason: Because}]`
-		testRan   = `childReferences: [{name: t, pipelineTaskName: test}], skippedTasks: [{name: first, reason: Because}]`
-		noneRan   = `skippedTasks: [{name: test, reason: Because}]`
-		onlyTest  = `--only test: the task was skipped (Because); pass the -p or --result values that let it run`
-		catalog   = `{params: [{name: deleteExisting, default: "true"}], steps: [{image: i}]}`
-		inCluster = `pipelineRef: {name: p}, workspaces: [{name: source, emptyDir: {}}]`
+		bothRan    = `childReferences: [{name: c, pipelineTaskName: first}, {name: t, pipelineTaskName: test}]`
+		firstRan   = `childReferences: [{name: c, pipelineTaskName: first}], skippedTasks: [{name: test, reason: Because}]`
+		testRan    = `childReferences: [{name: t, pipelineTaskName: test}], skippedTasks: [{name: first, reason: Because}]`
+		noneRan    = `skippedTasks: [{name: test, reason: Because}]`
+		onlyTest   = `--only test: the task was skipped (Because); pass the -p or --result values that let it run`
+		nothingRan = "every task was skipped, so nothing ran; pass the -p or --placeholder values that let a task run"
+		catalog    = `{params: [{name: deleteExisting, default: "true"}], steps: [{image: i}]}`
+		inCluster  = `pipelineRef: {name: p}, workspaces: [{name: source, emptyDir: {}}]`
 	)
 	guarded, noClone := beforeTest(catalogRef+`, when: [{cel: "true"}]`), beforeTest(`taskRef: {name: lint}`)
 	finallyIf := func(input string) string {
@@ -178,7 +178,7 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 			files:  beforeTest(`taskRef: {resolver: bundles, params: [{name: bundle, value: b}, {name: name, value: git-clone}]}, ` + toOutput),
 			status: bothRan, firstTask: catalog, want: mayReplace,
 		},
-		"guarded clone was skipped": {files: guarded, status: testRan, want: strings.Replace(skippedTest, `"test"`, `"first"`, 1)},
+		"guarded clone was skipped": {files: guarded, status: testRan},
 		"cluster's Task clones": {
 			files: beforeTest(`taskRef: {name: prepare}, ` + toOutput), status: bothRan,
 			firstTask: `{steps: [{script: "git clone url /workspace/output"}]}`, want: mayReplace,
@@ -192,13 +192,13 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 			status: bothRan + `, pipelineSpec: {tasks: [{name: first, ` + catalogRef + `}, ` + testTask + `]}`,
 			want:   mayReplace,
 		},
-		"finally test was skipped": {files: finallyIf("$(params.fetch)"), status: firstRan, want: skippedTest},
+		"finally test was skipped": {files: finallyIf("$(params.fetch)"), status: firstRan},
 		"no failure to report":     {files: finallyIf("$(tasks.status)"), status: firstRan},
 
-		"only user was skipped": {files: noClone, status: firstRan, want: unused + "\n" + skippedTest},
+		"only user was skipped": {files: noClone, status: firstRan, want: unused},
 		"--only was skipped":    {files: noClone, status: noneRan, only: []string{"test"}, want: "error: " + onlyTest},
 		"one --only ran":        {files: noClone, status: firstRan, only: []string{"first", "test"}, want: unused + "\n" + onlyTest},
-		"nothing ran":           {files: noClone, status: noneRan, want: unused + "\nevery task was skipped, so nothing ran"},
+		"nothing ran":           {files: noClone, status: noneRan, want: "error: " + nothingRan},
 		"healthy":               {files: noClone, status: bothRan},
 	} {
 		r := mustBuild(t, tc.files, Arguments{Workspaces: []string{"source=."}, Only: tc.only})
@@ -252,8 +252,8 @@ func TestVerifyCompletedNamesTheChangesThatNoTaskMounts(t *testing.T) {
 // A step may move the sources and clone a dependency beside them, as a GOPATH build does. That must not fail the command.
 func TestOnlyACloneIntoAKnownDirectorySeemsToReplaceAnUpload(t *testing.T) {
 	filetest.InNewDir(t)
-	for dir, want := range map[string]bool{".": true, "$GOPATH/src/lib": false} {
-		r := mustBuild(t, withTasks(`{name: a, `+inline("git clone url "+dir+"; make")+`}`), Arguments{Workspaces: []string{"source=."}})
+	for command, want := range map[string]bool{"clone url .": true, "checkout main": true, "clone url $GOPATH/src/lib": false, "-C /tmp pull": false} {
+		r := mustBuild(t, withTasks(`{name: a, `+inline("git "+command+"; make")+`}`), Arguments{Workspaces: []string{"source=."}})
 		completed := *r.Run.(*crds.PipelineRun)
 		require.NoError(t, yaml.Unmarshal([]byte(`childReferences: [{pipelineTaskName: a}]`), &completed.Status))
 		require.Equal(t, r.SeemsToReplaceUpload(&completed, nil), want)

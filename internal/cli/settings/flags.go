@@ -39,12 +39,14 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 		"the TASK or TASK/STEP that your working tree replaces; auto guesses it, and none runs the files as written; repeatable (default: auto without -f)")
 	flags.BoolVar(&f.AllowClone, "allow-clone", false,
 		"let a task replace the uploaded files with a commit, without an error or an advance warning")
+	flags.BoolVar(&f.AllowUntested, "allow-untested", false,
+		"only warn if the run succeeds although a step has replaced your changes, or a task has used another copy of a definition that you changed")
 	flags.StringArrayVar(&f.Results, "result", nil,
 		"supply a result of a task that is left out as TASK.NAME=VALUE, with arrays and objects as for -p; "+
 			"TASK.status and TASK.reason supply those variables; repeatable")
 	flags.StringArrayVar(&f.Placeholders, "placeholder", nil,
 		"replace {{ NAME }} in the files, as NAME=VALUE; in a Pipelines-as-Code run, revision, repo_url, source_url, repo_owner, repo_name, "+
-			"source_branch, target_branch and git_tag default to the git checkout, and target_namespace to -n; repeatable")
+			"source_branch, target_branch and git_tag default to those of a pull request from your files, and target_namespace to -n; repeatable")
 	flags.StringVar(&f.ServiceAccount, "service-account", "", "ServiceAccount of the run; a task keeps one that taskRunSpecs sets")
 	flags.StringSliceVar(&f.DisabledRules, "disable", nil, "lint rules to switch off, separated by commas")
 	flags.BoolVar(&f.DryRun, "dry-run", false, "print the run, without contacting the cluster")

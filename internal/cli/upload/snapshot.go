@@ -6,12 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
-	"path/filepath"
-	"slices"
 	"time"
 
-	"millrace/internal/cli/gitdir"
 	"millrace/internal/cli/sleep"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/edits"
@@ -41,6 +37,7 @@ type snapshot struct {
 	// spool is a temporary file that holds the compressed snapshot. It is already unlinked, so it disappears when the process exits.
 	// If it could not be written, spool is nil and the upload reads straight from the directory.
 	spool *os.File
+	clone *worktree.Clone // nil without git=true
 	tree  *uploads.Tree
 	edits []edits.File
 	grown []string
@@ -101,18 +98,25 @@ func (s *snapshot) take(ctx context.Context) error {
 }
 
 func (s *snapshot) read(ctx context.Context, w io.Writer, allowGrowth bool) (err error) {
+	s.closeClone()
 	list := func() (*uploads.Tree, error) {
 		tree, _, err := worktree.Scan(s.source.Dir, s.source.Credentials)
+		if err == nil && s.clone != nil {
+			tree = s.clone.Filter(tree)
+		}
 		return tree, err
 	}
 	if s.tree, s.listed = s.listed, nil; s.tree == nil {
 		s.tree, err = list()
 	}
-	if err == nil { // the second listing below shows whether a file has changed since
-		s.edits = s.source.Edits(ctx, s.tree)
-	}
 	if err == nil && s.source.Git {
-		s.warnings, err = addGit(ctx, s.tree, s.source.Root, ".")
+		if s.clone, err = s.source.Clone(ctx, s.tree); err == nil {
+			s.tree, s.warnings = s.clone.Filter(s.tree), s.clone.Warnings
+			err = s.clone.Complete(s.tree)
+		}
+	}
+	if err == nil { // the second listing below shows whether a file has changed since
+		s.edits = s.source.Edits(ctx, s.tree, s.clone)
 	}
 	if err == nil && s.hashOnly {
 		s.grown, err = s.tree.HashSnapshot(ctx, list, allowGrowth)
@@ -148,6 +152,12 @@ func (s *snapshot) close() {
 	s.cancel()
 	<-s.done
 	s.closeSpool()
+	s.closeClone()
+}
+
+func (s *snapshot) closeClone() {
+	s.clone.Close()
+	s.clone = nil
 }
 
 func (s *snapshot) closeSpool() {
@@ -172,34 +182,4 @@ func (w *spoolWriter) Write(p []byte) (int, error) {
 	n, err := w.file.Write(p)
 	w.failed = w.failed || err != nil
 	return n, err
-}
-
-// addGit adds a generated .git to tree, for the repository in the directory name and for each of its submodules. The argument root is tree's directory.
-func addGit(ctx context.Context, tree *uploads.Tree, root, name string) (warnings []string, err error) {
-	cache := filepath.Join(worktree.CacheDir(), "git")
-	if worktree.CacheDir() == os.TempDir() { // other users could read or replace the files there
-		return nil, errors.New("git=true needs a cache directory; set HOME or XDG_CACHE_HOME to a writable directory")
-	}
-	dir, err := gitdir.Export(ctx, filepath.Join(root, name), cache)
-	if err == nil {
-		err = tree.Attach(path.Join(name, ".git"), dir.Path)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("prepare %s: %w; to upload without it, use git=false", path.Join(name, ".git"), err)
-	}
-	if dir.Shortened {
-		warnings = append(warnings, fmt.Sprintf("%s has only the latest %d commits, so git describe prints something else in a step; tag a newer commit",
-			path.Join(name, ".git"), gitdir.MaxCommits))
-	}
-	for _, submodule := range dir.Submodules {
-		submodule = path.Join(name, submodule)
-		if slices.ContainsFunc(tree.Entries, func(e uploads.Entry) bool { return e.Name == submodule && e.Mode.IsDir() }) {
-			more, err := addGit(ctx, tree, root, submodule)
-			if err != nil {
-				return nil, err
-			}
-			warnings = append(warnings, more...)
-		}
-	}
-	return warnings, nil
 }

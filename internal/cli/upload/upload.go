@@ -2,7 +2,8 @@
 //
 // Guarantees:
 //
-//  1. An upload is the tree as it was at one moment (snapshot.go), without the files that git ignores.
+//  1. An upload is the tree as it was at one moment (snapshot.go), without the files that git ignores. With git=true,
+//     it is a clean checkout of the commit that the plan names.
 //  2. Files go to an OCI repository only if the run would store its workspaces there anyway (registry.go).
 //  3. A run that reuses an earlier run's PVC starts with the same files as on a new one, except for --cache (reuse.go).
 //  4. An upload replaces only the files of its own checkout (inventory.go).

@@ -61,8 +61,8 @@ func (s Source) changedManifests(ctx context.Context) (names []string) {
 			isLinked[target] = true
 		}
 	}
-	for _, name := range s.Changed(ctx, s.Tree) {
-		file := filepath.Join(s.Root, name)
+	for _, c := range s.Changed(ctx, s.Tree) {
+		name, file := c.Name, filepath.Join(s.Root, c.Name)
 		if IsManifest(name) || isLinked[file] || !backupName.MatchString(name) && manifestStart.MatchString(s.text(name, startBytes)) {
 			names = append(names, name)
 		}

@@ -43,9 +43,9 @@ const (
 // changes returns the files of tree that differ from HEAD, or that unpushed commits have changed, most important first.
 func (s Source) changes(ctx context.Context, tree *uploads.Tree) []change {
 	entries := map[string]*uploads.Entry{}
-	for i, e := range tree.Entries {
-		if !e.Mode.IsDir() {
-			entries[norm.NFC.String(e.Name)] = &tree.Entries[i]
+	for e := range tree.All {
+		if isUsersFile(e) {
+			entries[norm.NFC.String(e.Name)] = e
 		}
 	}
 	listed, known := listChanges(ctx, s.Root, ".")
@@ -75,9 +75,15 @@ func (s Source) IsDefinition(name string) bool {
 	return slices.Contains(s.Definitions, filepath.Join(s.Root, name))
 }
 
-// Changed returns the names of the user's changes in tree.
-func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []string {
-	return collect.Map(s.changes(ctx, tree), func(c change) string { return c.entry.Name })
+// A Change is a file that the user has added, edited or deleted, and has not pushed.
+type Change struct {
+	Name        string
+	IsUntracked bool
+}
+
+// Changed returns the user's changes in tree.
+func (s Source) Changed(ctx context.Context, tree *uploads.Tree) []Change {
+	return collect.Map(s.changes(ctx, tree), func(c change) Change { return Change{c.entry.Name, c.kind == untracked} })
 }
 
 // NotCheckedOut returns the names of the files with staged or unpushed changes that the directory lacks although they are not deleted.
@@ -88,8 +94,9 @@ func (s Source) NotCheckedOut(ctx context.Context) []string {
 }
 
 // Edits returns the changes in tree for the steps to check. If there are none, it returns the directory itself, and a file that shows
-// whether a step has replaced the upload: the oldest, which a build is least likely to write.
-func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.File) {
+// whether a step has replaced the upload: the oldest, which a build is least likely to write. clone is nil unless it has completed tree.
+func (s Source) Edits(ctx context.Context, tree *uploads.Tree, clone *Clone) (files []edits.File) {
+	before := s.revisionsBeforeChanges(ctx)
 	for _, c := range s.changes(ctx, tree) {
 		e := c.entry
 		file := edits.File{Path: path.Join(s.Into, e.Name)}
@@ -97,10 +104,10 @@ func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.Fi
 			continue
 		}
 		if !c.deleted {
-			file.Uploaded, _ = edits.SumFile(filepath.Join(s.Root, e.Name), e.Size) // the upload reports an unreadable file
+			file.Uploaded, _ = edits.SumFile(clone.locate(s.Root, e.Name), e.Size) // the upload reports an unreadable file
 		}
-		if c.kind == uncommitted && e.Size <= edits.SumBytes {
-			if content, err := git.In(s.Root).Run(ctx, "cat-file", "blob", "HEAD:./"+e.Name); err == nil {
+		if c.kind != untracked && e.Size <= edits.SumBytes {
+			if content, err := git.In(s.Root).Run(ctx, "cat-file", "blob", before[c.kind]+":./"+e.Name); err == nil {
 				file.Committed = edits.Sum(strings.NewReader(content), int64(len(content)))
 			}
 		}
@@ -119,6 +126,22 @@ func (s Source) Edits(ctx context.Context, tree *uploads.Tree) (files []edits.Fi
 		files = append(files, edits.File{Path: path.Join(s.Into, oldest.Name), Uploaded: sum})
 	}
 	return files
+}
+
+// revisionsBeforeChanges returns, for each kind of change, the commit whose files a task would get if it ignored the upload.
+func (s Source) revisionsBeforeChanges(ctx context.Context) map[int]string {
+	repository := git.In(s.Root)
+	if !hasRemoteBranch(ctx, repository) {
+		return map[int]string{uncommitted: "HEAD", unpushed: "HEAD^"}
+	}
+	commits, _ := repository.Run(ctx, "rev-list", "--boundary", "--max-count=20", "HEAD", "--not", "--remotes", "--") // none without a commit
+	_, boundary, _ := strings.Cut(commits, "-")
+	pushed, _, _ := strings.Cut(boundary, "\n")
+	return map[int]string{uncommitted: cmp.Or(pushed, "HEAD"), unpushed: cmp.Or(pushed, "HEAD^")}
+}
+
+func hasRemoteBranch(ctx context.Context, repository git.Client) bool {
+	return repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") != ""
 }
 
 // listChanges returns the changes in a directory below root, and in its submodules. known is false if git does not manage the directory.
@@ -166,7 +189,7 @@ func listChanges(ctx context.Context, root, dir string) (changes []change, known
 		changes[i].absent = c.absent || absent[c.name] && !c.deleted
 	}
 	log := unpushedLog("-z", "--format=", "--name-only")
-	if repository.Line(ctx, "for-each-ref", "--count=1", "refs/remotes") == "" { // nothing is pushed, so count the latest commit, unless it is the first
+	if !hasRemoteBranch(ctx, repository) { // nothing is pushed, so count the latest commit, unless it is the first
 		log = unpushedLog("-z", "--format=", "--name-only", "-1", "--min-parents=1")
 	}
 	names, _ := repository.Run(ctx, append(log, ".")...)

@@ -35,7 +35,7 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		s, err := ParseSource("w", c.dir)
 		must(t, err)
 		s.Definitions = []string{filepath.Join(s.Root, "ci.yaml")}
-		require.Equal(t, strings.Join(collect.Map(s.Edits(t.Context(), s.Tree), func(f edits.File) string { return f.Path }), " "), c.want)
+		require.Equal(t, strings.Join(collect.Map(s.Edits(t.Context(), s.Tree, nil), func(f edits.File) string { return f.Path }), " "), c.want)
 	}
 }
 

@@ -18,6 +18,9 @@ func (s Source) SavedSince(sent *uploads.Tree, readAt time.Time) ([]string, erro
 	if err != nil {
 		return nil, err
 	}
+	if s.Git { // the upload is the commit, which is older
+		sent = s.Tree
+	}
 	before, saved := map[string]uploads.Entry{}, map[string]bool{}
 	for _, e := range sent.Entries {
 		if file := filepath.Join(s.Root, e.Name); !e.Mode.IsDir() {

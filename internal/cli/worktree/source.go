@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"millrace/internal/cli/gitdir"
 	"millrace/internal/files/uploads"
 )
 
@@ -24,10 +25,11 @@ type Source struct {
 	Caches         []string // the values of --cache, relative to the workspace
 	Definitions    []string // the absolute paths of the files that the run embeds, which no step needs to see
 
-	Root         string        // Dir as an absolute path without symlinks
-	IsRepository bool          // Root is the top directory of a git repository
-	Tree         *uploads.Tree // the files that Dir held when the flag was parsed
-	Warnings     []string      // about ignore rules that do not apply
+	Root         string         // Dir as an absolute path without symlinks
+	IsRepository bool           // Root is the top directory of a git repository
+	Tree         *uploads.Tree  // the files that Dir held when the flag was parsed
+	Commit       *gitdir.Commit // the commit of those files; set if Git is true, and by ParseWorkingTree
+	Warnings     []string       // about ignore rules that do not apply
 }
 
 func (s Source) String() string { return s.Workspace + "=" + s.Dir + s.Options }
@@ -60,6 +62,9 @@ func ParseSource(workspace, value string) (Source, error) {
 	err = checkRepository(s.Root)
 	if s.IsRepository = err == nil; s.IsRepository || !s.Git {
 		s.Tree, s.Warnings, err = Scan(s.Dir, s.Credentials)
+	}
+	if err == nil && s.Git {
+		err = s.commitChanges()
 	}
 	return s, err
 }

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +15,6 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/download"
-	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/plan"
@@ -33,11 +33,11 @@ type round struct {
 // plan reads the files, and computes and explains the plan.
 func (r *runner) plan(ctx context.Context) *round {
 	this := &round{input: plan.Input{Arguments: r.Arguments, Namespace: r.Cluster.Namespace, ReadAt: time.Now()}, plan: &plan.Plan{}}
+	err := r.readUploads(ctx, &this.input) // first, because the definitions' placeholders name the commit of those files
 	if this.err = r.readDefinitions(ctx, this); this.err != nil {
 		return this
 	}
-	err := r.readLocalFiles(ctx, &this.input)
-	if err == nil {
+	if err = cmp.Or(err, r.readLocalFiles(&this.input)); err == nil {
 		this.plan, err = plan.New(this.input)
 		r.explain(this.plan, err == nil)
 	}
@@ -56,7 +56,7 @@ func (r *runner) readDefinitions(ctx context.Context, this *round) error {
 	if err != nil {
 		return command.InputError{Err: err}
 	}
-	this.files = slices.Clone(source.Paths)
+	this.files, source.Uploaded = slices.Clone(source.Paths), this.input.Uploaded
 	if source.Disabled, err = lint.ParseRules(r.DisabledRules); err != nil {
 		return command.UsageError{Err: err}
 	}
@@ -72,26 +72,38 @@ func (r *runner) readDefinitions(ctx context.Context, this *round) error {
 	return nil
 }
 
-// readLocalFiles adds the working tree, and what -w, --out and --secret name.
-func (r *runner) readLocalFiles(ctx context.Context, in *plan.Input) (err error) {
-	embedded := collect.Map(in.Definitions.Objects, func(o *lint.Object) string {
-		file, _ := worktree.Resolve(o.File()) // at worst, the steps check the file
-		return file
-	})
+// readUploads adds the working tree, and the directories that -w names.
+func (r *runner) readUploads(ctx context.Context, in *plan.Input) error {
 	for _, flag := range r.Workspaces {
 		if name, value, _ := strings.Cut(flag, "="); worktree.IsSource(flag) {
 			source, err := worktree.ParseSource(name, value)
 			if err != nil {
 				return fmt.Errorf("-w %s: %w", flag, err)
 			}
-			source.Definitions = embedded
 			in.Uploads = append(in.Uploads, source)
 		}
 	}
 	if dir := r.WorkingTree(); dir != "" {
-		source, err := worktree.ParseSource("", dir)
-		source.Definitions = embedded
-		in.WorkingTree = &plan.WorkingTree{Source: source, Err: err, Checkout: git.In(dir).Checkout(ctx)}
+		source, err := worktree.ParseWorkingTree(dir)
+		in.WorkingTree = &plan.WorkingTree{Source: source, Err: err, Checkout: source.Checkout(ctx)}
+		in.Uploaded = &in.WorkingTree.Checkout
+	} else if i := slices.IndexFunc(in.Uploads, func(s worktree.Source) bool { return s.IsRepository }); i >= 0 {
+		in.Uploaded = new(in.Uploads[i].Checkout(ctx))
+	}
+	return nil
+}
+
+// readLocalFiles adds what --out and --secret name, and tells the uploads which of their files the run embeds.
+func (r *runner) readLocalFiles(in *plan.Input) (err error) {
+	embedded := collect.Map(in.Definitions.Objects, func(o *lint.Object) string {
+		file, _ := worktree.Resolve(o.File()) // at worst, the steps check the file
+		return file
+	})
+	for i := range in.Uploads {
+		in.Uploads[i].Definitions = embedded
+	}
+	if in.WorkingTree != nil {
+		in.WorkingTree.Source.Definitions = embedded
 	}
 	if in.Outputs, err = download.ParseOutputs(r.Outputs); err != nil {
 		return fmt.Errorf("--out %w", err)

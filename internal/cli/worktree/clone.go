@@ -1,0 +1,151 @@
+package worktree
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"millrace/internal/cli/git"
+	"millrace/internal/cli/gitdir"
+	"millrace/internal/files/uploads"
+)
+
+// This file implements git=true, with which the steps get a clean checkout of a commit of the user's files.
+
+// ParseWorkingTree is like ParseSource, for the directory that may replace a clone. It commits the changes, because the plan needs the commit's ID.
+func ParseWorkingTree(dir string) (Source, error) {
+	s, err := ParseSource("", dir)
+	if err == nil && s.IsRepository {
+		err = s.commitChanges()
+	}
+	return s, err
+}
+
+// commitChanges sets s.Commit. s.Tree must be older than the commit, so that a file which still matches s.Tree is known to be in the commit.
+func (s *Source) commitChanges() (err error) {
+	if CacheDir() == os.TempDir() { // other users could read or replace the files there
+		return errors.New("git=true needs a cache directory; set HOME or XDG_CACHE_HOME to a writable directory")
+	}
+	if s.Commit, err = gitdir.CommitChanges(context.Background(), s.Root, filepath.Join(CacheDir(), "git"), BackupName); err != nil {
+		return fmt.Errorf("prepare .git: %w; to upload without it, use git=false", err)
+	}
+	return nil
+}
+
+// Checkout describes the commit that a run on s tests.
+func (s Source) Checkout(ctx context.Context) git.Checkout {
+	checkout := git.In(s.Dir).Checkout(ctx)
+	if s.Commit != nil {
+		checkout.Commit, checkout.Time, checkout.Head, checkout.Changed = s.Commit.ID, s.Commit.Time, s.Commit.Head, s.Commit.ID != s.Commit.Head
+	} else {
+		checkout.Changed = git.In(s.Dir).Line(ctx, "status", "--porcelain") != ""
+	}
+	return checkout
+}
+
+// A Clone turns listings of a source into listings of a clean checkout.
+type Clone struct {
+	*gitdir.Clone
+
+	dirs map[string]bool // the directories that hold files of the work tree
+}
+
+// Clone prepares the checkout of s.Commit. listed is a current listing of s. The caller must call Close.
+func (s Source) Clone(ctx context.Context, listed *uploads.Tree) (*Clone, error) {
+	committed, unchanged := byName(s.Tree.Entries), map[string]uploads.Entry{}
+	for _, e := range listed.Entries {
+		if !e.Mode.IsDir() && e == committed[e.Name] {
+			unchanged[e.Name] = e
+		}
+	}
+	prepared, err := s.Commit.Clone(ctx, unchanged)
+	if err != nil {
+		return nil, fmt.Errorf("prepare .git: %w; to upload without it, use git=false", err)
+	}
+	c := &Clone{Clone: prepared, dirs: map[string]bool{".": true}}
+	for name := range c.Local {
+		for dir := path.Dir(name); !c.dirs[dir]; dir = path.Dir(dir) {
+			c.dirs[dir] = true
+		}
+	}
+	return c, nil
+}
+
+func byName(entries []uploads.Entry) map[string]uploads.Entry {
+	named := make(map[string]uploads.Entry, len(entries))
+	for _, e := range entries {
+		named[e.Name] = e
+	}
+	return named
+}
+
+// Close removes the clone's temporary files. c may be nil.
+func (c *Clone) Close() {
+	if c != nil {
+		_ = os.RemoveAll(c.Dir) // if this fails, a later upload removes them
+	}
+}
+
+// Filter returns a copy of listed with only the entries that the checkout takes from the work tree, and with git's permissions.
+func (c *Clone) Filter(listed *uploads.Tree) *uploads.Tree {
+	tree := *listed
+	tree.Entries = nil
+	for _, e := range listed.Entries {
+		switch permissions, isLocal := c.Local[e.Name]; {
+		case e.Mode.IsDir() && c.dirs[e.Name]:
+			e.Mode = fs.ModeDir | 0o755
+		case isLocal && e.Mode.IsRegular():
+			e.Mode = permissions
+		case !isLocal:
+			continue
+		}
+		tree.Entries = append(tree.Entries, e)
+	}
+	return &tree
+}
+
+// Complete adds the rest of the checkout to a result of Filter.
+func (c *Clone) Complete(tree *uploads.Tree) error {
+	top, err := os.ReadDir(c.Dir)
+	for _, entry := range top {
+		err = errors.Join(err, tree.Attach(entry.Name(), filepath.Join(c.Dir, entry.Name())))
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.GitDirs)) {
+		err = errors.Join(err, tree.Attach(name, c.GitDirs[name]))
+	}
+	listed := maps.Clone(c.dirs)
+	tree.Attached = slices.DeleteFunc(tree.Attached, func(e uploads.Entry) bool { // a directory can be in several of the parts
+		defer func() { listed[e.Name] = true }()
+		return listed[e.Name]
+	})
+	tree.Files, tree.Bytes = 0, 0
+	for e := range tree.All {
+		if e.Mode.IsRegular() && e.Mode&0o100 != 0 { // git has applied the user's umask
+			e.Mode = 0o755
+		}
+		if isUsersFile(e) {
+			tree.Files, tree.Bytes = tree.Files+1, tree.Bytes+e.Size
+		}
+	}
+	return err
+}
+
+// isUsersFile reports whether e is a file or a symlink outside any generated .git.
+func isUsersFile(e *uploads.Entry) bool {
+	return !e.Mode.IsDir() && !strings.Contains("/"+e.Name, "/.git/")
+}
+
+// locate returns the path of the version of a file that is uploaded. c may be nil.
+func (c *Clone) locate(root, name string) string {
+	if c != nil && c.Local[name] == 0 {
+		root = c.Dir
+	}
+	return filepath.Join(root, name)
+}
