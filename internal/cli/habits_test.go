@@ -34,7 +34,7 @@ func TestCommandsAcceptTheHabitsOfKubectl(t *testing.T) {
 		"lint -f FILE -o yaml":          "0 errors: 0\n",
 		"run -f FILE --dry-run=client":  "\nkind: TaskRun\n",
 		"run -f FILE --dry-run -o json": `"kind": "TaskRun"`,
-		"run -f FILE -o yaml":           "2 millrace: --output applies only to --dry-run",
+		"run -f FILE -o yaml --watch":   "2 millrace: --output prints the outcome of one run",
 	} {
 		code, out, errOut := runCLI(t, nil, strings.Fields(strings.Replace(args, "FILE", task, 1))...)
 		require.Contains(t, fmt.Sprint(code, " ", out+errOut), want)

@@ -89,7 +89,7 @@ func TestRunSuggestsWhatAnUnknownNameMeans(t *testing.T) {
 	p.write("test/file", "")
 	for name, want := range map[string]string{
 		"staging": `did you mean "build-staging"?`, "biuld-prod": `did you mean "build-prod"?`,
-		"test": `to run that task of Pipeline "build", pass --only test`, "./test": "put -f before each file or directory",
+		"test": `to run that task of Pipeline "build", pass --only fetch --only test`, "./test": "put -f before each file or directory",
 	} {
 		require.Equal(t, p.dryRun(exitUsage, name), `millrace: the project has no run named "`+name+`"; `+want+"\n")
 	}

@@ -93,7 +93,8 @@ func TestRunListsEverythingThatTheClusterLacks(t *testing.T) {
   ServiceAccount "builder": run kubectl create serviceaccount builder -n team --kubeconfig `+kubeconfig+`, or pass --service-account default
   Task "flake8": pass --from-hub flake8 if it is in Tekton's catalog, or add its file beside the others
   StorageClass "gp2", for workspace "tmp": pass --storage-class NAME; the cluster has standard
-To leave out the tasks that need these objects, other than a ServiceAccount or StorageClass, pass --skip lint --skip push --skip report
+To leave out the tasks that need these objects (other than a ServiceAccount or StorageClass) and those that depend on them, pass `+
+		`--skip lint --skip report --skip push
 `)
 
 	// What the user may not read is skipped. The first task may create what the second one needs, so that is only a warning.

@@ -31,6 +31,8 @@ type Report struct {
 	Message string // "" if nothing is known to be missing
 	// Blocked means that no task can start. Otherwise the run may still work, because a task may create what another one needs.
 	Blocked bool
+	// Warnings lists the definitions in the cluster that --secret does not reach.
+	Warnings []string
 }
 
 // Cluster looks for each object that the plan needs. It skips those that it cannot read.
@@ -38,6 +40,13 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	all, ofFirstTasks := p.Needs(func(n plan.Need) *crds.TaskSpec { return client.TaskSpec(ctx, n.Namespace, n.Name) })
+	report := missingObjects(ctx, client, p, all, ofFirstTasks)
+	report.Warnings = keptSecrets(ctx, client, p, all)
+	return report
+}
+
+// missingObjects takes the results of Plan.Needs.
+func missingObjects(ctx context.Context, client *cluster.Client, p *plan.Plan, all []plan.Need, ofFirstTasks [][]plan.Need) Report {
 	id := func(n plan.Need) string { return fmt.Sprintf("%s %q", n.Kind, path.Join(n.Namespace, n.Name)) }
 	byObject := map[string][]plan.Need{}
 	for _, n := range all {
@@ -53,9 +62,11 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 				lines[i] = "\n  " + object + ": add the key " + collect.List(slices.Compact(collect.Map(lacking[i], func(n plan.Need) string { return n.Key })))
 				if lacking[i][0].Kind == plan.KindSecret && !slices.ContainsFunc(lacking[i], isByCluster) {
 					lines[i] += ", or " + advice(byObject[object], *client)
+				} else if apply := applyAdvice(p, lacking[i][0], client); apply != "" {
+					lines[i] += "; if your file has it, " + apply
 				}
 			} else if len(lacking[i]) > 0 {
-				lines[i] = "\n  " + object + ": " + advice(lacking[i], *client)
+				lines[i] = "\n  " + object + ": " + cmp.Or(applyAdvice(p, lacking[i][0], client), advice(lacking[i], *client))
 			}
 		})
 	}
@@ -74,8 +85,8 @@ func Cluster(ctx context.Context, client *cluster.Client, p *plan.Plan) Report {
 			tasks = append(tasks, n.Task)
 		}
 	}
-	if tasks = p.WithConsumers(tasks); len(tasks) > 0 {
-		list += "\nTo leave out the tasks that need these objects, other than a ServiceAccount or StorageClass, pass --skip " + strings.Join(tasks, " --skip ")
+	if flags := p.SkipFlags(tasks); flags != "" {
+		list += "\nTo leave out the tasks that need these objects (other than a ServiceAccount or StorageClass) and those that depend on them, pass " + flags
 	}
 	canStart := func(needs []plan.Need) bool { return !slices.ContainsFunc(needs, lacks) }
 	return Report{
@@ -135,7 +146,11 @@ func advice(needs []plan.Need, client cluster.Client) string {
 		fix = "pass --from-hub " + name + " if it is in Tekton's catalog, or " + fix
 	case plan.KindSecret, plan.KindConfigMap:
 		kind := map[string]string{plan.KindSecret: "secret generic", plan.KindConfigMap: "configmap"}[needs[0].Kind]
-		fix = fmt.Sprintf("run kubectl create %s %s %s%s", kind, name, scope, cmp.Or(each(" --from-literal=%s=VALUE", key), " --from-file=PATH"))
+		data := " --from-file=PATH"
+		if needs[0].AsEnv { // --from-file would name a key after the file
+			data = " --from-literal=KEY=VALUE"
+		}
+		fix = fmt.Sprintf("run kubectl create %s %s %s%s", kind, name, scope, cmp.Or(each(" --from-literal=%s=VALUE", key), data))
 		if needs[0].Kind == plan.KindSecret && !slices.ContainsFunc(needs, isByCluster) {
 			fix = "pass" + cmp.Or(each(" --secret "+name+"/%s=env:VARIABLE", key), " --secret "+name+"/KEY=file:PATH")
 		}

@@ -54,8 +54,9 @@ func checkProjectChoice(in *lint.Inputs, source Source) error {
 // adviseOnChoice says what the user probably meant by a choice that matches nothing.
 func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) string {
 	for _, o := range runnable {
-		if slices.ContainsFunc(runspec.Tasks(PipelineSpecOf(o)), func(t *crds.PipelineTask) bool { return t.Name == choice }) {
-			return fmt.Sprintf("to run that task of %s, pass --only %s", Describe(o), choice)
+		// The tasks before it may be checks, so the advice keeps them. For a finally task, that would be the whole pipeline.
+		if spec := PipelineSpecOf(o); slices.ContainsFunc(spec.Tasks, func(t crds.PipelineTask) bool { return t.Name == choice }) {
+			return fmt.Sprintf("to run that task of %s, pass --only %s", Describe(o), strings.Join(runspec.WithNeeds(spec, []string{choice}), " --only "))
 		}
 	}
 	known := collect.Map(runnable, func(o *lint.Object) string { return uniqueName(in, o) })

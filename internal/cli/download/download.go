@@ -113,6 +113,10 @@ func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.O
 	m.from = o.Path
 	extracted, err := d.receive(ctx, c, o, m)
 	if _, inPod := errors.AsType[cluster.PodError](err); inPod && strings.Contains(err.Error(), "no such file") {
+		if o.Optional {
+			d.Printf("Not downloading the saved --out %s, because no task that ran wrote that path\n", o)
+			return nil
+		}
 		return fmt.Errorf("%w; check that a step wrote this path, which is relative to the workspace", err)
 	} else if inPod {
 		return err

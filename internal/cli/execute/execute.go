@@ -38,6 +38,8 @@ type Options struct {
 	Tasks   []string          // the values of --task
 	Screen  *live.Screen      // nil for plain lines
 	Watcher *worktree.Watcher // nil without --watch
+	Detach  bool              // return as soon as the run has started
+	OnStart func(runspec.Run) // if not nil, is called once the run exists and has all that it needs to start
 }
 
 // OnScreen returns the streams that print above the live view, if there is one.
@@ -77,7 +79,8 @@ func newExecution(client *cluster.Client, p *plan.Plan, options Options) *execut
 	return e
 }
 
-// Run creates the plan's run, and follows it until it completes or the user interrupts. It returns nil only if the run has succeeded.
+// Run creates the plan's run, and follows it until it completes or the user interrupts. It returns nil only if the run has succeeded,
+// or with Options.Detach if it has started.
 func Run(ctx context.Context, client *cluster.Client, p *plan.Plan, options Options) error {
 	e := newExecution(client, p, options)
 	current, stopWatching := cancelOnChange(ctx, options.Watcher)
@@ -91,6 +94,14 @@ func Run(ctx context.Context, client *cluster.Client, p *plan.Plan, options Opti
 	if err := e.start(current); err != nil {
 		e.view.Close()
 		return cmp.Or(outdated(current), err)
+	}
+	if e.OnStart != nil {
+		e.OnStart(e.run)
+	}
+	if e.Detach {
+		e.uploader.Volumes.Release(ctx, e.run)
+		e.Printf("%s", e.detachHelp())
+		return nil
 	}
 	completed, err := e.follow(current)
 	if err != nil {

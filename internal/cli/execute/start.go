@@ -3,6 +3,7 @@ package execute
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -111,12 +112,16 @@ func (e *execution) setUp(ctx context.Context) error {
 	if err := e.awaitEngine(ctx); err != nil {
 		return err
 	}
+	hasRunName := e.resolveDirectories()
 	registry, err := e.uploader.RegistryOf(ctx, e.run)
 	if err != nil {
 		return err
 	}
 	volumes := e.uploader.Volumes
 	if err = volumes.Bind(ctx, e.run, registry); apierrors.IsBadRequest(err) && e.run.GetLabels()[crds.LabelEngine] != "" {
+		if hasRunName { // the copy of the run would have another name
+			return errors.New("while Tekton's webhook admits the runs, the directory of an upload cannot depend on the run's name; use a fixed directory")
+		}
 		volumes.BindingsFixed = true
 		err = e.recreate(ctx)
 	}

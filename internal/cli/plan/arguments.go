@@ -62,7 +62,10 @@ func (d declarations) bindParams(params *crds.Params, assignments []string) erro
 // checkRequired returns an error that names each required param and workspace that a run lacks.
 func (e *embedder) checkRequired(d declarations, params crds.Params, bindings []crds.WorkspaceBinding) error {
 	var errs []error
-	values := variables.Values(d.params, params)
+	values, passed := variables.Values(d.params, params), map[string]crds.Params{}
+	for _, p := range params {
+		passed[p.Name] = append(passed[p.Name], p)
+	}
 	for _, spec := range d.params {
 		value, ok := values[spec.Name]
 		switch kind := defaulting.ParamType(spec); {
@@ -74,12 +77,13 @@ func (e *embedder) checkRequired(d declarations, params crds.Params, bindings []
 			}
 		case !ok:
 			errs = append(errs, fmt.Errorf("%s requires the param %q; pass -p %s=VALUE", d.owner, spec.Name, spec.Name))
-		case variables.Check(crds.ParamSpecs{spec}, params) != nil:
+		case variables.Check(crds.ParamSpecs{spec}, passed[spec.Name]) != nil:
 			e.warnf("the run will fail, because %s requires a value of type %s for the param %q; change the value or the type", d.owner, kind, spec.Name)
 		}
 	}
+	bound := collect.Map(bindings, bindingName)
 	for _, w := range d.workspaces {
-		if !w.Optional && !slices.Contains(collect.Map(bindings, bindingName), w.Name) {
+		if !w.Optional && !slices.Contains(bound, w.Name) {
 			errs = append(errs, fmt.Errorf("%s requires the workspace %q; pass -w %s=SOURCE, where SOURCE is %s", d.owner, w.Name, w.Name, WorkspaceSources))
 		}
 	}
@@ -209,9 +213,9 @@ func (d declarations) unknown(what string, known []string) error {
 // visibleParams returns the declared params, and a declaration for each other passed param, because
 // an embedded spec can use those too.
 func visibleParams(declared crds.ParamSpecs, passed crds.Params) crds.ParamSpecs {
-	specs := slices.Clone(declared)
+	specs, known := slices.Clone(declared), indexParams(declared)
 	for _, p := range passed {
-		if findParam(specs, p.Name) != nil {
+		if known[p.Name] != nil {
 			continue
 		}
 		spec := crds.ParamSpec{Name: p.Name, Type: defaulting.ValueType(p.Value)}
@@ -221,9 +225,21 @@ func visibleParams(declared crds.ParamSpecs, passed crds.Params) crds.ParamSpecs
 				spec.Properties[key] = crds.PropertySpec{}
 			}
 		}
-		specs = append(specs, spec)
+		specs, known[p.Name] = append(specs, spec), &spec
 	}
 	return specs
+}
+
+// A paramIndex holds params by name. Its values point into the list that it was built from.
+type paramIndex map[string]*crds.ParamSpec
+
+// indexParams returns the index of specs. As for findParam, the first param of a name counts.
+func indexParams(specs crds.ParamSpecs) paramIndex {
+	index := make(paramIndex, len(specs))
+	for i := range slices.Backward(specs) {
+		index[specs[i].Name] = &specs[i]
+	}
+	return index
 }
 
 func findParam(specs crds.ParamSpecs, name string) *crds.ParamSpec {

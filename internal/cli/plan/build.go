@@ -73,6 +73,9 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 	if err := e.omitTasks(owner, run, args); err != nil {
 		return err
 	}
+	if err := e.narrowMatrices(&run.Spec, args); err != nil {
+		return err
+	}
 	if run.Spec.PipelineSpec != nil {
 		if err := e.embedInRun(owner, run); err != nil {
 			return err
@@ -82,6 +85,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 		dropUnusedInputs(run, args)
 	}
 	e.supplyInputs(pipelineDeclarations(owner, run.Spec.PipelineSpec), &run.Spec.Params, &run.Spec.Workspaces)
+	e.plan.dropOptionalOutputs()
 	e.missing = slices.Insert(e.missing, 0, e.checkRequired(pipelineDeclarations(owner, run.Spec.PipelineSpec), run.Spec.Params, run.Spec.Workspaces))
 	e.warnOfRemoteDefinitions(target, local)
 	e.noteEarlierUpload(written, run.Spec.Workspaces)
@@ -127,7 +131,7 @@ func (e *embedder) embedInRun(owner *lint.Object, run *crds.PipelineRun) error {
 
 // taskRun completes run. local is its Task, or nil if run specifies the task itself.
 func (e *embedder) taskRun(target, local *lint.Object, run *crds.TaskRun, args Arguments) (err error) {
-	if args.omitsTasks() || len(args.Results) > 0 {
+	if args.IsPartial() || len(args.Results) > 0 {
 		return fmt.Errorf("--skip, --only and --result need a Pipeline or PipelineRun, not %s; name one, or remove the flags", definitions.Describe(target))
 	}
 	run.TypeMeta, run.Status = metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun}, crds.TaskRunStatus{}

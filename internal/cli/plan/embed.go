@@ -18,6 +18,7 @@ import (
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/engine/variables"
 )
 
 // maxEmbeddings stops Pipelines that nest each other repeatedly from growing without bound. A run
@@ -46,6 +47,7 @@ type nameRef struct{ kind, name string }
 // A scope holds what a pipeline propagates into the specs that it embeds.
 type scope struct {
 	params       crds.ParamSpecs // of this pipeline, and then of the enclosing ones
+	index        paramIndex      // of params
 	bound        map[string]bool // whether each of the pipeline's workspaces has a binding
 	enclosing    []*lint.Object  // the Pipelines that nest this one, outermost first
 	topLevelTask string          // the task of the top-level pipeline that nests this one, or ""
@@ -55,6 +57,7 @@ type scope struct {
 func (s scope) enter(spec *crds.PipelineSpec, passed crds.Params) scope {
 	inner := s
 	inner.params, inner.bound = append(visibleParams(spec.Params, passed), s.params...), map[string]bool{}
+	inner.index = indexParams(inner.params)
 	for _, w := range spec.Workspaces {
 		inner.bound[w.Name] = false
 	}
@@ -143,7 +146,7 @@ func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scop
 	}
 	task := definition[crds.Task](local)
 	e.dropPipelineSteps(t, &task.Spec, s)
-	required := slices.DeleteFunc(slices.Clone(task.Spec.Params), func(p crds.ParamSpec) bool { return e.propagates && findParam(s.params, p.Name) != nil })
+	required := slices.DeleteFunc(slices.Clone(task.Spec.Params), func(p crds.ParamSpec) bool { return e.propagates && s.index[p.Name] != nil })
 	if err := checkPassedParams(local, required, t); err != nil {
 		return err
 	}
@@ -175,8 +178,9 @@ func rewriteTask(task *crds.EmbeddedTask, replace replacer) {
 // checkPassedParams rejects a required param that t does not pass. A referenced definition would
 // fail, but an embedded one would take the pipeline's value.
 func checkPassedParams(local *lint.Object, specs crds.ParamSpecs, t *crds.PipelineTask) error {
+	passed := variables.Values(nil, slices.Concat(runspec.ParamLists(t)...))
 	for _, spec := range specs {
-		if spec.Default == nil && !runspec.HasParam(slices.Concat(runspec.ParamLists(t)...), spec.Name) {
+		if _, isPassed := passed[spec.Name]; spec.Default == nil && !isPassed {
 			return fmt.Errorf("%s requires the param %q; pass it, or give it a default", definitions.Describe(local), spec.Name)
 		}
 	}
@@ -187,21 +191,20 @@ func checkPassedParams(local *lint.Object, specs crds.ParamSpecs, t *crds.Pipeli
 // same name would override. Passing the default instead would not work if it refers to other params,
 // or if only some matrix combinations pass a value.
 func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask, s scope) {
+	passed := alwaysPassed(t)
 	for i := range t.TaskSpec.Params {
-		specs := slices.Clone(t.TaskSpec.Params)
-		old := specs[i]
-		alwaysPassed := alwaysPasses(t, old.Name)
+		old := t.TaskSpec.Params[i]
 		isObject := defaulting.ParamType(old) == crds.ParamTypeObject // a passed object takes its missing keys from the default
-		if findParam(s.params, old.Name) == nil || old.Default == nil || alwaysPassed && !isObject {
+		if s.index[old.Name] == nil || old.Default == nil || passed[old.Name] && !isObject {
 			continue
 		}
-		name := old.Name
-		for findParam(s.params, name) != nil || findParam(specs, name) != nil {
+		name, specs := old.Name, indexParams(slices.Clone(t.TaskSpec.Params))
+		for s.index[name] != nil || specs[name] != nil {
 			name = "task-" + strings.ReplaceAll(name, ".", "-")
 		}
 		rename := func(variable string) (string, bool) {
 			spec, selector := referencedParam(specs, variable)
-			return "$(params." + name + selector + ")", spec == &specs[i]
+			return "$(params." + name + selector + ")", spec == specs[old.Name]
 		}
 		rewriteTask(t.TaskSpec, rename)
 		e.rewritePodTemplate(local, t, s, rename)
@@ -209,7 +212,7 @@ func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask
 		for _, list := range runspec.ParamLists(t) {
 			if j := slices.IndexFunc(list, func(p crds.Param) bool { return p.Name == old.Name }); j >= 0 {
 				list[j].Name = name
-				if !alwaysPassed { // the display name of a matrix combination can use the combination's values
+				if !passed[old.Name] { // the display name of a matrix combination can use the combination's values
 					t.DisplayName = rewriteText(t.DisplayName, rename)
 				}
 			}
@@ -304,9 +307,10 @@ func (s scope) passedWorkspaces(t *crds.PipelineTask) map[string]bool {
 // escape them.
 func (e *embedder) warnOfPipelineVariables(local *lint.Object, t *crds.PipelineTask, s scope) {
 	body := t.TaskSpec.WithoutDescriptions()
+	visible := indexParams(visibleParams(body.Params, t.Params))
 	eachReference([]any{body.Steps, body.StepTemplate, body.Sidecars, body.Volumes, body.Workspaces}, func(name string) {
-		own, _ := referencedParam(visibleParams(body.Params, t.Params), name)
-		outer, _ := referencedParam(s.params, name)
+		own, _ := referencedParam(visible, name)
+		outer, _ := referencedParam(s.index, name)
 		if own == nil && outer != nil || strings.HasPrefix(name, "context.pipeline") || strings.HasPrefix(name, "tasks.") {
 			e.warnf("%s uses $(%s), which is expanded only because the Task is embedded; pass it as a param", definitions.Describe(local), name)
 		}

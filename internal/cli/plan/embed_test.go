@@ -58,11 +58,11 @@ func TestPipelineParamsDoNotOverrideTaskDefaults(t *testing.T) {
 		withSpec("Pipeline", "p", `params: [{name: a, default: z}, {name: passed, default: z}, {name: some, default: z}, {name: list, default: [z]},
     {name: obj, properties: {k: {}, l: {}}, default: {k: z, l: z}}],
   tasks: [{name: t, taskRef: {name: t}, params: [{name: passed, value: "$(params.a)"}, {name: obj, value: {k: v}}],
-    matrix: {include: [{name: one, params: [{name: some, value: v}]}]}}]`), Arguments{})
+    matrix: {include: [{name: one, params: [{name: some, value: v}]}, {name: two}]}}]`), Arguments{})
 	expect(t, firstTask(r), `
 name: t
 params: [{name: passed, value: $(params.a)}, {name: task-obj, value: {k: v}}]
-matrix: {include: [{name: one, params: [{name: task-some, value: v}]}]}
+matrix: {include: [{name: one, params: [{name: task-some, value: v}]}, {name: two}]}
 taskSpec:
   metadata: {labels: {tekton.dev/task: t}, annotations: {millrace.dev/concurrency-group: $(params.task-task-a)}}
   params:

@@ -33,6 +33,7 @@ type Need struct {
 	Workspace  string // the workspace that binds it, if any
 	PerTask    bool   // taskRunSpecs names the ServiceAccount, so --service-account does not replace it
 	ByCluster  bool   // a Task in the cluster names the object, so --secret does not replace it
+	AsEnv      bool   // each key of the Secret or ConfigMap becomes an environment variable
 	Key        string // of a Secret or ConfigMap, if known
 }
 
@@ -97,7 +98,8 @@ func (p *Plan) needsOf(t *sourceTask) (needs []Need) {
 			if m := objectField.FindStringSubmatch(path); m != nil && ref["optional"] != true {
 				name, _ := cmp.Or(ref["name"], ref["secretName"], ref["claimName"]).(string)
 				key, _ := ref["key"].(string)
-				add(Need{Kind: strings.ToUpper(m[1][:1]) + m[1][1:], Name: name, Workspace: workspace, Key: values.Text(key)})
+				kind := strings.ToUpper(m[1][:1]) + m[1][1:]
+				add(Need{Kind: kind, Name: name, Workspace: workspace, Key: values.Text(key), AsEnv: strings.Contains(path, ".envFrom.")})
 			}
 		})
 	}
@@ -134,22 +136,5 @@ func serviceAccountOf(run runspec.Run, task string) Need {
 	return n
 }
 
-// WithConsumers returns the given pipeline tasks and all that need their results, which --skip can leave out together. It returns nil
-// if no task would remain.
-func (p *Plan) WithConsumers(tasks []string) []string {
-	run, ok := p.Run.(*crds.PipelineRun)
-	if !ok || run.Spec.PipelineSpec == nil || len(p.args.Only) > 0 {
-		return nil
-	}
-	for i := 0; i < len(tasks); i++ { //nolint:intrange // the list grows
-		for _, t := range runspec.Tasks(run.Spec.PipelineSpec) {
-			if mentions(t, "$(tasks."+tasks[i]+".") {
-				appendOnce(&tasks, t.Name)
-			}
-		}
-	}
-	if !slices.ContainsFunc(run.Spec.PipelineSpec.Tasks, func(t crds.PipelineTask) bool { return !slices.Contains(tasks, t.Name) }) {
-		return nil
-	}
-	return tasks
-}
+// Unresolved returns the definitions that the run names and that the controller looks up in the cluster.
+func (p *Plan) Unresolved() []Need { return slices.Clone(p.unresolved) }

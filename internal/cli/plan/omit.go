@@ -26,7 +26,7 @@ func (a Arguments) omits(task string) bool {
 }
 
 func (a Arguments) omitsByFlag(task string) bool {
-	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task)
+	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task) && !slices.Contains(a.needed, task)
 }
 
 // omitTasks removes the tasks that --skip or --only leaves out, and applies --result. The argument owner is the local Pipeline or
@@ -72,18 +72,16 @@ func checkOmissions(owner *lint.Object, spec *crds.PipelineSpec, args Arguments)
 	switch {
 	case !args.omitsTasks() && len(args.Results) > 0 && args.substitution == nil:
 		return errors.New("--result supplies a result of a task that is left out; add --skip or --only, or remove the flag")
-	case !args.omitsTasks():
+	case !args.IsPartial():
 		return nil
-	case len(args.Skip) > 0 && len(args.Only) > 0:
-		return errors.New("--skip and --only cannot be combined; use one of them")
-	case len(args.Only) > 0:
+	case len(args.Only) > 0 && len(args.Failed) == 0:
 		flag = "--only"
 	}
 	if spec == nil {
 		return fmt.Errorf("%s: the files do not define the Pipeline of %s; add the definition with -f", flag, definitions.Describe(owner))
 	}
 	known := collect.Map(runspec.Tasks(spec), func(t *crds.PipelineTask) string { return t.Name })
-	for _, name := range slices.Concat(args.Skip, args.Only) {
+	for _, name := range slices.Concat(args.Skip, args.Only, collect.Map(args.skippedIn, runspec.Selector.Task)) {
 		if !slices.Contains(known, name) {
 			if s := args.substitution; s != nil {
 				known = slices.DeleteFunc(known, func(task string) bool { return s.tasksLeftOut[task] })
@@ -123,7 +121,7 @@ func keepOrder(spec *crds.PipelineSpec, args Arguments) {
 // keeps those given with -p or -w. Call it after the run's definitions are embedded.
 func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 	spec := run.Spec.PipelineSpec
-	u := inputUsage{specs: visibleParams(spec.Params, run.Spec.Params), params: map[string]bool{}, workspaces: map[string]bool{}}
+	u := inputUsage{specs: indexParams(visibleParams(spec.Params, run.Spec.Params)), params: map[string]bool{}, workspaces: map[string]bool{}}
 	for _, assignment := range args.Params {
 		name, _, _ := strings.Cut(assignment, "=")
 		u.scan("$(params."+name+")", nil)
@@ -155,7 +153,7 @@ func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 
 // An inputUsage collects the params and workspaces of a pipeline that are used.
 type inputUsage struct {
-	specs              crds.ParamSpecs
+	specs              paramIndex
 	params, workspaces map[string]bool
 }
 
@@ -181,8 +179,9 @@ func (u inputUsage) scanTask(t *crds.PipelineTask) {
 
 // inherit marks a pipeline param as used if t's embedded spec requires a param of that name and t does not pass one.
 func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
+	passed := alwaysPassed(t)
 	for _, p := range specs {
-		if p.Default == nil && !alwaysPasses(t, p.Name) {
+		if p.Default == nil && !passed[p.Name] {
 			u.params[p.Name] = true
 		}
 	}
@@ -191,10 +190,11 @@ func (u inputUsage) inherit(specs crds.ParamSpecs, t *crds.PipelineTask) {
 // scan finds the pipeline params and workspaces that a part of a spec refers to, and marks them as used. If the part is in a task's embedded spec,
 // embeddedIn is that task. The params and workspaces that this task passes explicitly shadow the pipeline's, so scan skips those names.
 func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
+	passed := alwaysPassed(cmp.Or(embeddedIn, &crds.PipelineTask{}))
 	eachReference(part, func(name string) {
 		p, selector := referencedParam(u.specs, name)
 		isKey := strings.HasPrefix(selector, ".") // an object param is not shadowed: its keys are merged with those of the pipeline's param
-		if p != nil && (embeddedIn == nil || isKey || !alwaysPasses(embeddedIn, p.Name)) {
+		if p != nil && (isKey || !passed[p.Name]) {
 			u.params[p.Name] = true
 		}
 		if w, ok := reference.Of("workspaces", name); ok && (embeddedIn == nil || !passesWorkspace(embeddedIn, w.Name)) {
@@ -203,9 +203,20 @@ func (u inputUsage) scan(part any, embeddedIn *crds.PipelineTask) {
 	})
 }
 
-// alwaysPasses reports whether t passes param to all of its child runs, through params or matrix.params.
-func alwaysPasses(t *crds.PipelineTask, param string) bool {
-	return runspec.HasParam(t.Params, param) || t.Matrix != nil && runspec.HasParam(t.Matrix.Params, param)
+// alwaysPassed returns the names of the params that t passes to all of its child runs.
+func alwaysPassed(t *crds.PipelineTask) map[string]bool {
+	passed, m := map[string]bool{}, cmp.Or(t.Matrix, &crds.Matrix{})
+	for _, p := range slices.Concat(t.Params, m.Params) {
+		passed[p.Name] = true
+	}
+	if len(m.Params) == 0 && len(m.Include) > 0 { // each entry is one combination
+		for _, p := range m.Include[0].Params {
+			if !slices.ContainsFunc(m.Include, func(entry crds.MatrixInclude) bool { return !runspec.HasParam(entry.Params, p.Name) }) {
+				passed[p.Name] = true
+			}
+		}
+	}
+	return passed
 }
 
 func passesWorkspace(t *crds.PipelineTask, name string) bool {

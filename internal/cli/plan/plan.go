@@ -30,8 +30,11 @@ import (
 
 // Arguments holds the flags that the plan interprets itself.
 type Arguments struct {
+	selection
+
 	Params, Workspaces []string
-	Skip, Only         []string // task names
+	Skip, Only         []string // the names of tasks or of matrix combinations; in Plan.args, only of tasks
+	Failed             []string // with --failed, the tasks and combinations that have failed
 	Results            []string // of the tasks that Skip or Only omits
 	Caches, FromHub    []string
 	ServiceAccount     string
@@ -85,6 +88,9 @@ type Plan struct {
 	Notes    []string
 	External []string // the definitions that the controller looks up, such as `Task "build"`
 
+	SecretNames []string // the names that the YAML uses for the objects in Secrets
+
+	wholeMatrices  []string  // the tasks of --failed whose failed combinations cannot be selected
 	args           Arguments // the user's flags, and the changes that make the run test the working tree
 	inputs         *definitions.Set
 	shared         map[string]mount     // the workspaces that are directories of an uploaded one
@@ -101,6 +107,9 @@ func New(in Input) (*Plan, error) {
 	if set.Target == nil { // keep the errors of undecodable objects, because the user may have meant to run one of them
 		p.reportOn(set, func(o *lint.Object, _ lint.Finding) bool { return o.Typed == nil }, nil)
 		return p, set.Err
+	}
+	if err := p.args.selectTasks(set); err != nil {
+		return p, err
 	}
 	err := errors.Join(useWorkingTree(&in, p), set.Err)
 	used := p.selectFindings(set)

@@ -170,6 +170,8 @@ func (s *resultSupplier) assign(byFlag map[string]*wantedResult, assignments []s
 			err = w.set(s.declaration(w, text), text)
 		} else if w := byFlag[flag[:dot]]; w != nil && s.declaration(w, "{").Type == crds.ParamTypeObject {
 			err = w.setKeys(s.declaration(w, "{"), map[string]string{flag[dot+1:]: text})
+		} else if len(s.Failed) > 0 { // the user passes the same flags as before, but the task that needs this result may have passed
+			continue
 		} else if len(byFlag) > 0 {
 			err = fmt.Errorf("the run needs no such result from a task that is left out; use %s", strings.Join(slices.Sorted(maps.Keys(byFlag)), ", "))
 		} else {

@@ -86,16 +86,16 @@ func eachReference[T any](spec T, found func(name string)) {
 
 // referencedParam returns the param that a variable refers to, or nil. selector is the index or key
 // that follows the param's name, such as [*] or .url.
-func referencedParam(specs crds.ParamSpecs, variable string) (spec *crds.ParamSpec, selector string) {
+func referencedParam(specs paramIndex, variable string) (spec *crds.ParamSpec, selector string) {
 	variable = strings.TrimPrefix(variable, "inputs.")
 	if rest, ok := strings.CutPrefix(variable, "params."); ok { // a name may contain dots without being quoted
 		name, _, _ := strings.Cut(rest, "[")
-		if spec := findParam(specs, name); spec != nil {
+		if spec := specs[name]; spec != nil {
 			return spec, rest[len(name):]
 		}
 	}
 	v, ok := reference.Of("params", variable)
-	spec = findParam(specs, v.Name)
+	spec = specs[v.Name]
 	if !ok || spec == nil || strings.HasPrefix(v.Rest, ".") && defaulting.ParamType(*spec) != crds.ParamTypeObject {
 		return nil, ""
 	}

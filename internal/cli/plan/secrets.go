@@ -39,7 +39,7 @@ func (p *Plan) addSecrets(secrets map[string]*Secret) (problems error) {
 		case err != nil:
 			problems = errors.Join(problems, fmt.Errorf("--secret %s: %w", name, err))
 		}
-		p.Secrets = append(p.Secrets, secret.Secret)
+		p.Secrets, p.SecretNames = append(p.Secrets, secret.Secret), append(p.SecretNames, name)
 		problems = errors.Join(problems, p.checkNotUploaded(secret))
 	}
 	return problems
@@ -95,4 +95,13 @@ func renameSecret(run metav1.Object, name string, secret *corev1.Secret) (found 
 	}
 	runspec.Convert(object, run)
 	return found, err
+}
+
+// NamesSecret reports whether a definition, as decoded JSON, refers to the Secret called name. With byDefault, a param's default counts too.
+func NamesSecret(definition map[string]any, name string, byDefault bool) (found bool) {
+	runspec.EachObject(definition["spec"], "", func(path string, fields map[string]any) {
+		found = found || secretField.MatchString(path) && (fields["name"] == name || fields["secretName"] == name) ||
+			byDefault && strings.HasSuffix(path, ".params") && (fields["default"] == name || fields["value"] == name)
+	})
+	return found
 }

@@ -57,6 +57,9 @@ func (p *planner) sourceClones() ([]fetch, error) {
 		own = collect.Prefer(unknown, func(f fetch) bool { return !otherRepository.MatchString(f.url + f.name() + f.workspace) })
 		own = collect.Prefer(own, func(f fetch) bool { return f.workspace != "" && !f.doesMore })
 		if slices.ContainsFunc(own, func(f fetch) bool { return f.url != own[0].url }) {
+			if own[0].doesMore {
+				return nil, p.doesMoreError(own[0])
+			}
 			return nil, fmt.Errorf("cannot tell which of %s clones this repository; name it with --clone-task, as in --clone-task %s",
 				collect.List(collect.Map(own, fetch.String)), own[0].name())
 		} else if len(own) > 0 {
@@ -83,6 +86,8 @@ func (p *planner) namedClones() (clones []fetch, err error) {
 		f := t.fetchByParams()
 		if found := t.fetches(); len(found) > 0 {
 			f = found[0]
+		} else if workspace, dir := t.locate(t.indirectCloneDir(f.workspace)); workspace != "" {
+			f.workspace, f.dir = workspace, dir
 		}
 		for f.step = wholeTask; f.step < len(cmp.Or(t.spec, &crds.TaskSpec{}).Steps); f.step++ {
 			byName[f.name()] = f
@@ -101,4 +106,29 @@ func (p *planner) namedClones() (clones []fetch, err error) {
 		clones = append(clones, f)
 	}
 	return clones, nil
+}
+
+// indirectCloneDir returns the directory that t clones into through a script in a param, as the catalog's git-cli does, or through a command
+// that wraps git. It returns "" if it finds no such clone. workspace is the run's workspace in which a script in a param probably starts, or "".
+func (t *sourceTask) indirectCloneDir(workspace string) (dir string) {
+	start, paths := "", map[string]string{}
+	for name, m := range t.mounts {
+		paths["workspaces."+name+".path"] = t.mountPath(name)
+		if m.upload == workspace || workspace == "" && name == "source" {
+			start = max(start, t.mountPath(name))
+		}
+	}
+	for _, s := range slices.Backward(t.scripts()) {
+		if len(s.suspected) > 0 {
+			start, dir = s.dir, s.suspected[0]
+		}
+	}
+	values := valuesOf(t.inherited, t.params).With(paths)
+	for _, name := range slices.Sorted(maps.Keys(t.params)) {
+		s := &script{dir: start, variables: map[string]string{}}
+		if s.read(values.Text(t.params[name].StringVal)); len(s.clones) > 0 {
+			return s.clones[0].dir
+		}
+	}
+	return dir
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
@@ -17,6 +18,7 @@ import (
 // inlineStepActions replaces each reference to a local StepAction with an ordinary step, because a
 // step cannot embed a StepAction. referrer contains the steps, which can use taskParams.
 func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, taskParams crds.ParamSpecs) error {
+	index := sync.OnceValue(func() paramIndex { return indexParams(taskParams) })
 	for i := range steps {
 		step := &steps[i]
 		if step.Ref == nil {
@@ -30,7 +32,7 @@ func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, t
 		}
 		action := definition[crds.StepAction](local)
 		defaulting.Defaults{}.StepAction(action) // unlike a step's, a StepAction's results default to strings
-		if err := inlineStepAction(step, action.Spec, taskParams); err != nil {
+		if err := inlineStepAction(step, action.Spec, index()); err != nil {
 			return fmt.Errorf("cannot embed %s: %w", definitions.Describe(local), err)
 		}
 		if cloneName.MatchString(local.Name) {
@@ -40,12 +42,12 @@ func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, t
 	return nil
 }
 
-func inlineStepAction(step *crds.Step, action crds.StepActionSpec, taskParams crds.ParamSpecs) error {
+func inlineStepAction(step *crds.Step, action crds.StepActionSpec, taskParams paramIndex) error {
 	values, err := variables.Resolve(action.Params, step.Params, variables.NewBudget())
 	if err != nil {
 		return err
 	}
-	p := &actionParams{specs: action.Params, values: values, taskParams: taskParams}
+	p := &actionParams{specs: indexParams(action.Params), values: values, taskParams: taskParams}
 	action.Description, action.Params = "", nil
 	// An array becomes one placeholder per element first, so that each value is substituted only once.
 	action.Command, action.Args = p.spreadArrays(action.Command), p.spreadArrays(action.Args)
@@ -61,9 +63,9 @@ func inlineStepAction(step *crds.Step, action crds.StepActionSpec, taskParams cr
 // actionParams replaces a StepAction's params with what its step passes. The values may still
 // contain variables of the Task, which the controller expands.
 type actionParams struct {
-	specs      crds.ParamSpecs
+	specs      paramIndex
 	values     map[string]crds.ParamValue
-	taskParams crds.ParamSpecs
+	taskParams paramIndex
 	err        error // the first reference that could not be replaced
 }
 

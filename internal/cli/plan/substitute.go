@@ -197,7 +197,7 @@ func (s *substitution) dropSteps(task string, spec *crds.TaskSpec, passed *crds.
 		workspaces = append(workspaces, w.Name)
 		return true
 	})
-	specs := visibleParams(spec.Params, *passed)
+	specs := indexParams(visibleParams(spec.Params, *passed))
 	before, after := inputUsage{specs, map[string]bool{}, map[string]bool{}}, inputUsage{specs, map[string]bool{}, map[string]bool{}}
 	before.scan(gone, nil)
 	after.scan(spec, nil)

@@ -23,7 +23,10 @@ import (
 // This file prepares a run for its uploads and downloads.
 
 // An Output is the value of --out WORKSPACE:PATH=DIR.
-type Output struct{ Workspace, Path, Dir string }
+type Output struct {
+	Workspace, Path, Dir string
+	Optional             bool // the flag is saved, and the task that writes Path may be left out
+}
 
 func (o Output) String() string { return o.Workspace + ":" + o.Path }
 

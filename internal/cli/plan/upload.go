@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/git"
+	"millrace/internal/cli/runspec"
 )
 
 // This file decides which workspace and directory receive the working tree.
@@ -47,9 +48,20 @@ func (p *planner) upload(f fetch) error {
 		i, p.plan.Uploads = len(p.plan.Uploads), append(p.plan.Uploads, tree)
 	}
 	s := &p.plan.Uploads[i]
-	switch dir, placeholders := p.Definitions.Unmask(f.dir); {
+	dir, placeholders := p.Definitions.Unmask(f.dir)
+	var run runspec.Run = &crds.TaskRun{}
+	if p.pipeline != nil {
+		run = &crds.PipelineRun{}
+		if p.owner.Kind == crds.KindPipeline {
+			dir = rewriteText(dir, constants{varPipelineName: p.owner.Name}.replace)
+		}
+	}
+	switch unknown := RunVariables(run).Replace(dir); {
 	case dir == "." || strings.Contains(s.Options, ",into="):
-	case strings.ContainsAny(dir, "$,*`") || len(placeholders) > 0 || !filepath.IsLocal(dir):
+	case strings.Contains(unknown, "$(context.") || strings.Contains(unknown, "$(tasks."): // the user cannot know the value either
+		p.problems = append(p.problems, fmt.Errorf("%s clones into %s, which is not known before the run; make it clone into a fixed directory, or %s",
+			f, dir, orAsWritten))
+	case strings.ContainsAny(unknown, "$,*`") || len(placeholders) > 0 || !filepath.IsLocal(dir):
 		p.problems = append(p.problems, fmt.Errorf("%s clones into %s, which is not known before the run; pass the value that it needs, or -w %s,into=DIR",
 			f, dir, s))
 	default:
@@ -62,6 +74,15 @@ func (p *planner) upload(f fetch) error {
 	return nil
 }
 
+// RunVariables returns the variables that the directory of an upload may contain, with their values for run.
+func RunVariables(run runspec.Run) *strings.Replacer {
+	prefix := "$(context.pipelineRun."
+	if runspec.Kind(run) == crds.KindTaskRun {
+		prefix = "$(context.taskRun."
+	}
+	return strings.NewReplacer(prefix+"name)", run.GetName(), prefix+"namespace)", run.GetNamespace(), prefix+"uid)", string(run.GetUID()))
+}
+
 // uploadWithoutClone uploads the working tree to the workspace that obviously holds the source, in a run that does not clone this repository.
 func (p *planner) uploadWithoutClone() error {
 	if len(p.plan.Uploads) > 0 {
@@ -71,6 +92,9 @@ func (p *planner) uploadWithoutClone() error {
 	candidates = collect.Prefer(candidates, sourceWorkspace.MatchString)
 	for _, f := range p.fetches {
 		if p.runs(f.task) && (len(candidates) == 0 || slices.Contains(candidates, f.workspace) && !dependencyDir.MatchString("/"+f.dir)) {
+			if f.doesMore {
+				return p.doesMoreError(f)
+			}
 			err := fmt.Errorf("%s clones %s, which is not a remote of this repository; pass --clone-task %s to replace it with your files, or %s",
 				f, displayURL(f.url), f.name(), orAsWritten)
 			if p.replace(f) != nil || p.checkRemainingTasks() != nil {

@@ -90,8 +90,7 @@ func (p *planner) replace(f fetch) error {
 	case p.hasMatrix(t):
 		return fmt.Errorf("%s clones once for each combination of a matrix, so one upload cannot replace it; %s", f, orAsWritten)
 	case f.doesMore && p.runs(t):
-		return fmt.Errorf("%s clones the repository and also does other work, so it cannot be left out; move the clone to a step of its own, "+
-			"or pass --clone-task %s to leave it out anyway", f, f.name())
+		return p.doesMoreError(f)
 	case f.workspace == "" && !userUploads, len(p.workspaces) == 0:
 		return fmt.Errorf("%s does not seem to clone into a workspace, so an upload cannot replace it; make it clone into one, "+
 			"or pass --clone-task %s with -w WORKSPACE=%s, or %s", f, f.name(), p.root, orAsWritten)
@@ -176,7 +175,7 @@ func (p *planner) checkRemainingTasks() error {
 			p.cloneTargets[f.workspace] = true
 		}
 		if len(kept) == 0 && t.pushes() && slices.ContainsFunc(slices.Collect(maps.Keys(p.uploads)), t.uses) {
-			p.warnings = append(p.warnings, fmt.Sprintf("%s runs git push, which may publish your uncommitted files; if so, pass --skip %s", t, task))
+			p.warnings = append(p.warnings, p.pushWarning(t))
 		}
 	}
 	return nil

@@ -116,8 +116,12 @@ func TestWorkingTreeDecisions(t *testing.T) {
 			want:  `error: task "fetch" passes the source to other tasks as an OCI artifact, not in a workspace, so this pipeline cannot take an upload;`,
 		},
 		"unknown directory": {
+			files: pipelineOfTasks(with(`{name: subdirectory, value: $(context.taskRun.name)}`), makeTask),
+			want:  `error: task "fetch" clones into $(context.taskRun.name), which is not known before the run; make it clone into a fixed directory`,
+		},
+		"directory named after the run": {
 			files: pipelineOfTasks(with(`{name: subdirectory, value: $(context.pipelineRun.name)}`), makeTask),
-			want:  `error: task "fetch" clones into $(context.pipelineRun.name), which is not known before the run`,
+			want:  "(-w ws=.,into=$(context.pipelineRun.name),git=true)",
 		},
 		"user's options": {
 			files: pipelineOfTasks(with(`{name: subdirectory, value: app}`), makeTask), args: Arguments{Workspaces: []string{"ws=.,size=5Gi,git=false"}},

@@ -33,12 +33,13 @@ const (
 //nolint:gochecknoglobals // constant tables
 var (
 	// neverSaved lists the flags that apply to one command or one machine.
-	neverSaved = []string{"kubeconfig", "dry-run", "output", "save", "trust", "help"}
+	neverSaved = []string{"kubeconfig", "dry-run", "output", "failed", "detach", "save", "trust", "help"}
 	// replacedWhole lists the repeatable flags that replace the saved values. The others are merged with them by name.
 	replacedWhole = []string{flagFilename, "only", "clone-task", "task"}
 	// excludes maps a flag to the saved flags that it cannot be combined with, and therefore overrides. Each --result belongs to one selection of tasks.
 	excludes = map[string][]string{
 		"only": {"skip", "result"}, "skip": {"only"}, "dry-run": {"watch"}, "debug": {"watch", "task"}, "watch": {"debug"}, "task": {"debug"},
+		"failed": {"only"}, "detach": {"out", "debug", "watch", "task"}, "output": {"watch"},
 	}
 	// valueForms shows the form of a key's value in error messages.
 	valueForms = map[string]string{ //nolint:gosec // these are not credentials

@@ -23,6 +23,7 @@ type Flags struct {
 	Outputs, Secrets, Tasks            []string
 	Format                             string
 	DryRun, Plain, Watch, Save, Trust  bool
+	OnlyFailed, Detach                 bool
 }
 
 // AddTo defines the flags.
@@ -33,8 +34,11 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&f.Workspaces, "workspace", "w", nil,
 		"bind a workspace as NAME=SOURCE[,subPath=DIR], where SOURCE is "+plan.WorkspaceSources+"; repeatable")
 	flags.StringArrayVar(&f.Skip, "skip", nil,
-		"leave out a pipeline task; the others keep their order, and what only this task uses is not required; repeatable")
-	flags.StringArrayVar(&f.Only, "only", nil, "run this pipeline task and leave out the others, including finally; repeatable")
+		"leave out a pipeline task or a matrix combination; the others keep their order, and what only this task uses is not required; repeatable")
+	flags.StringArrayVar(&f.Only, "only", nil,
+		"run this pipeline task or matrix combination, such as 'test[python=3.13]', and leave out the others, including finally; repeatable")
+	flags.BoolVar(&f.OnlyFailed, "failed", false, "run only the tasks that failed in your last run, and those that they need, on your current files")
+	flags.BoolVar(&f.Detach, "detach", false, "upload the files, start the run, print its name and exit")
 	flags.StringArrayVar(&f.CloneTasks, "clone-task", nil,
 		"the TASK or TASK/STEP that your working tree replaces; auto guesses it, and none runs the files as written; repeatable (default: auto without -f)")
 	flags.BoolVar(&f.AllowClone, "allow-clone", false,
@@ -51,7 +55,9 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&f.DisabledRules, "disable", nil, "lint rules to switch off, separated by commas")
 	flags.BoolVar(&f.DryRun, "dry-run", false, "print the run, without contacting the cluster")
 	flags.Lookup("dry-run").Value = clientAsTrue{flags.Lookup("dry-run").Value}
-	flags.VarP(option.Choice(&f.Format, "yaml", "json"), "output", "o", "output format of --dry-run: yaml or json")
+	flags.VarP(option.Choice(&f.Format, "yaml", "json"), "output", "o",
+		"print the outcome on stdout as millrace describe does, and all else on stderr: json or yaml; with --dry-run, the format of the run")
+	flags.Lookup("output").DefValue = "" // only --dry-run has a default
 	flags.BoolVar(&f.Plain, "plain", false, "print every log line instead of the live view, as when the output is not a terminal")
 	flags.BoolVar(&f.Watch, "watch", false, "run again whenever an uploaded file or a definition changes, and cancel the previous run")
 	flags.StringArrayVar(&f.Tasks, "task", nil, "print the whole log of this pipeline task, and no other logs; all tasks still run; repeatable")
@@ -80,9 +86,19 @@ func (v clientAsTrue) Set(text string) error {
 
 // check rejects the combinations of flags that cannot work.
 func (f *Flags) check(parsed *pflag.FlagSet) error {
+	var follower string
+	for flag, isSet := range map[string]bool{"out": len(f.Outputs) > 0, "debug": f.Debug, "watch": f.Watch, "task": len(f.Tasks) > 0} {
+		if isSet {
+			follower = max(follower, flag) // the same one each time
+		}
+	}
 	switch {
-	case parsed.Changed("output") && !f.DryRun:
-		return command.Usagef("--output applies only to --dry-run; add that flag, or use --out to download files")
+	case f.OnlyFailed && len(f.Only) > 0:
+		return command.Usagef("--failed and --only both select the tasks to run; remove one of them")
+	case f.Detach && follower != "":
+		return command.Usagef("--%s needs the command to follow the run, which --detach does not; remove one of them", follower)
+	case parsed.Changed("output") && f.Watch:
+		return command.Usagef("--output prints the outcome of one run, but --watch starts many; remove one of them")
 	case f.Watch && f.DryRun:
 		return command.Usagef("--dry-run starts no run to repeat; remove --watch")
 	case f.Watch && slices.Contains(f.Files, "-"):

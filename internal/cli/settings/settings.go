@@ -23,6 +23,7 @@ type Settings struct {
 
 	Chosen       definitions.Choice // the object to run; set only if the command line has no -f
 	SavedSecrets []string           // the values of --secret that come from the project's file
+	SavedOutputs int                // how many values of --out, from the first, come from the project's file
 
 	choice  string           // the argument NAME, the saved default or the user's answer
 	bare    bool             // the command line has no -f
@@ -64,9 +65,10 @@ func (s *Settings) applySaved(ctx context.Context, streams command.Streams, type
 	if err != nil {
 		return err
 	}
-	typed := len(s.Secrets)
+	typed, typedOutputs := len(s.Secrets), len(s.Outputs)
 	more, err := s.file.Apply(s.Chosen.Name, all, s.Trust)
 	applied, s.SavedSecrets = append(applied, more...), s.Secrets[:len(s.Secrets)-typed]
+	s.SavedOutputs = len(s.Outputs) - typedOutputs
 	return err
 }
 

@@ -37,6 +37,9 @@ func (r *runner) plan(ctx context.Context) *round {
 	if this.err = r.readDefinitions(ctx, this); this.err != nil {
 		return this
 	}
+	if this.err = r.addFailedTasks(ctx, &this.input); this.err != nil {
+		return this
+	}
 	if err = cmp.Or(err, r.readLocalFiles(&this.input)); err == nil {
 		this.plan, err = plan.New(this.input)
 		r.explain(this.plan, err == nil)
@@ -108,6 +111,9 @@ func (r *runner) readLocalFiles(in *plan.Input) (err error) {
 	if in.Outputs, err = download.ParseOutputs(r.Outputs); err != nil {
 		return fmt.Errorf("--out %w", err)
 	}
+	for i := range r.SavedOutputs {
+		in.Outputs[i].Optional = in.IsPartial()
+	}
 	in.Secrets, err = secrets.Read(r.Secrets, r.SavedSecrets, r.Getenv)
 	return err
 }
@@ -116,7 +122,7 @@ func (r *runner) readLocalFiles(in *plan.Input) (err error) {
 func (r *runner) explain(p *plan.Plan, valid bool) {
 	lines := slices.Concat(collect.Map(p.Findings, command.FindingLine), p.Summary)
 	if valid {
-		lines = slices.Concat(lines, collect.Map(p.Warnings, func(w string) string { return "millrace: warning: " + w }), p.Notes)
+		lines = slices.Concat(lines, collect.Map(p.Warnings, func(w string) string { return "millrace: warning: " + w }), p.Notes, p.NotFullRun())
 	}
 	for i, line := range lines {
 		if i < len(p.Findings) && p.Findings[i].Severity == lint.Error || !slices.Contains(r.printed, line) {

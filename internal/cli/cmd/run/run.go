@@ -15,40 +15,44 @@ import (
 	"millrace/internal/cli/check"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/describe"
 	"millrace/internal/cli/execute"
+	"millrace/internal/cli/lastrun"
 	"millrace/internal/cli/live"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/project"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/settings"
 	"millrace/internal/cli/terminal"
 )
 
-// projectHelp is the help text that "millrace run" shows about running without -f.
-const projectHelp = "Without -f, it tests your working tree. It reads .tekton, tekton or the current directory, uploads the\n" +
-	"repository in place of the task that clones it, and takes that task's results from your checkout. It\n" +
-	"prints what it guessed. It also reads the flags that --save wrote to " + project.FileName + "."
+const long = "millrace run lints your files and creates one run, with the local definitions embedded. It follows the logs, prints a summary, " +
+	"and exits with 1 unless the run succeeds. If the files have several runs, NAME or KIND/NAME selects one. Ctrl-C offers to cancel the run.\n\n" +
+	"Without -f, it tests your working tree. It reads .tekton, tekton or the current directory, and uploads the repository in place of the task " +
+	"that clones it. It prints what it guessed, and uses the flags that --save wrote to " + project.FileName + ".\n\n" +
+	"-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true] uploads a directory, without the files that git ignores. " +
+	"git=true adds enough of .git for git describe and git diff. If git ignores DIR itself, credentials=true also uploads the files that look like credentials."
 
-// localHelp is the help text that "millrace run" shows about uploads and downloads.
-const localHelp = "-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true] uploads a directory to a PVC before the tasks start,\n" +
-	"without .git and the files that git ignores. git=true adds enough of .git for git describe and git diff,\n" +
-	"without credentials or hooks. The PVC follows the run's own volumeClaimTemplate, or\n" +
-	"has 1Gi plus about four times the upload. An upload or download may take up to an hour.\n" +
-	"If git ignores DIR itself, its files are uploaded, but those that look like credentials need credentials=true.\n" +
-	"A second run sends only the files that have changed, and still starts from exactly the local files.\n" +
-	"Your next upload of DIR reuses or deletes the PVC, unless the run is one of the two latest failures of its name."
+const examples = `  # Test your working tree.
+  millrace run
+
+  # After a fix, run only what failed.
+  millrace run --failed
+
+  # Run one combination of a matrix whenever you save a file.
+  millrace run --only 'test[python=3.13]' --watch
+
+  # Run a file as it is written, and print the outcome as JSON.
+  millrace run -f release.yaml -p os=linux -w output=emptyDir -o json`
 
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
 	var flags settings.Flags
 	c := &cobra.Command{
-		Use:   "run [NAME] [-f FILE|DIR|-] [flags]",
-		Short: "run a Pipeline or Task from local files",
-		Long: "millrace run lints the files and creates one run, with the local definitions embedded. It\n" +
-			"follows the logs, prints a summary, and exits with 1 unless the run succeeds.\n" +
-			"It runs the only PipelineRun or TaskRun in the files, or else the only top-level Pipeline, or\n" +
-			"else the only Task. NAME or KIND/NAME selects among several. Ctrl-C offers to cancel the run.\n" +
-			"An error in an object that the run does not use is only a warning. An exported run starts fresh.\n\n" +
-			projectHelp + "\n\n" + localHelp,
+		Use:     "run [NAME] [-f FILE|DIR|-] [flags]",
+		Short:   "run a Pipeline or Task from local files",
+		Long:    long,
+		Example: examples,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return command.Usagef("put -f before each file or directory, and name at most one object to run")
@@ -57,10 +61,15 @@ func New(streams command.Streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return (&runner{Settings: s, Streams: streams}).run(c.Context())
+			r := &runner{Settings: s, Streams: streams, stdout: streams.Out, printsSummary: c.Flags().Changed("output") && !s.DryRun}
+			if r.printsSummary {
+				r.Out = r.Err
+			}
+			return r.run(c.Context())
 		},
 	}
 	flags.AddTo(c.Flags())
+	registerCompletions(c, &flags, streams.Getenv)
 	return c
 }
 
@@ -69,21 +78,25 @@ type runner struct {
 	*settings.Settings
 	command.Streams
 
+	stdout        io.Writer // with printsSummary, Streams.Out is stderr
+	printsSummary bool      // -o without --dry-run
+
+	failed  []string // what --failed has found; nil before that
 	printed []string // the lines that explained the previous plan
 	saved   bool     // --save has written the file
 }
 
 func (r *runner) run(ctx context.Context) error {
 	first := r.plan(ctx)
-	switch {
-	case first.err != nil && (!r.Watch || !errors.As(first.err, new(command.InputError))): // --watch waits for the user to correct a file
+	switch { // --watch waits for the user to correct a file
+	case first.err != nil && (!r.Watch || r.OnlyFailed && r.failed == nil || !errors.As(first.err, new(command.InputError))):
 		return first.err
 	case r.DryRun:
 		return command.PrintJSONOrYAML(r.Out, r.Format, first.plan.Run)
 	}
 	ctx, streams, stop := r.CatchSignals(ctx)
 	defer stop()
-	options := execute.Options{Streams: streams, Screen: r.newScreen(), Tasks: r.Tasks}
+	options := execute.Options{Streams: streams, Screen: r.newScreen(), Tasks: r.Tasks, Detach: r.Detach}
 	if options.Screen != nil {
 		defer options.Screen.Close()
 	}
@@ -91,7 +104,7 @@ func (r *runner) run(ctx context.Context) error {
 	if r.Watch {
 		err = r.watch(ctx, first, options)
 	} else {
-		err = r.checkAndExecute(ctx, first.plan, options)
+		err = r.checkAndExecute(ctx, first, options)
 	}
 	if err != nil && ctx.Err() != nil && !errors.Is(err, command.ErrReported) {
 		return command.Interruption(ctx)
@@ -99,26 +112,59 @@ func (r *runner) run(ctx context.Context) error {
 	return err
 }
 
-func (r *runner) checkAndExecute(ctx context.Context, p *plan.Plan, options execute.Options) error {
+func (r *runner) checkAndExecute(ctx context.Context, this *round, options execute.Options) error {
+	p := this.plan
 	client, err := r.connect(p, options.OnScreen().Err)
 	if err != nil {
 		return err
 	}
-	if report := check.Cluster(ctx, client, p); report.Blocked {
+	report := check.Cluster(ctx, client, p)
+	if options.Warn(report.Warnings...); report.Blocked {
 		return errors.New(report.Message)
 	} else if report.Message != "" {
 		options.Printf("millrace: warning: %s\n", report.Message)
 	}
-	return execute.Run(ctx, client, p, options)
+	var started runspec.Run
+	options.OnStart = func(run runspec.Run) {
+		started = run
+		if err := lastrun.Of(client, this.input.Definitions.Target).Add(run, r.OnlyFailed || len(r.Only) > 0); err != nil {
+			options.OnScreen().Warn("--failed will not find this run: " + err.Error())
+		}
+	}
+	if err = execute.Run(ctx, client, p, options); started == nil || ctx.Err() != nil || errors.Is(err, execute.ErrOutdated) {
+		return err
+	}
+	for _, line := range p.NotFullRun() {
+		options.Println(line)
+	}
+	if printErr := r.printOutcome(ctx, client, started); printErr != nil && (err == nil || errors.Is(err, command.ErrReported)) {
+		return printErr
+	}
+	return err
+}
+
+// printOutcome prints what -o or --detach promises on stdout.
+func (r *runner) printOutcome(ctx context.Context, client *cluster.Client, run runspec.Run) (err error) {
+	if r.printsSummary {
+		target := describe.Target{Kind: runspec.Kind(run), Namespace: run.GetNamespace(), Name: run.GetName()}
+		err = describe.Print(ctx, client.API, target, describe.Options{Format: r.Format, LogLines: describe.DefaultLogLines}, r.stdout)
+	} else if r.Detach {
+		_, err = io.WriteString(r.stdout, run.GetName()+"\n")
+	}
+	return err
 }
 
 // connect returns a client for the namespace of the plan, or else of the kubeconfig context.
 func (r *runner) connect(p *plan.Plan, stderr io.Writer) (*cluster.Client, error) {
+	return r.connectTo(p.Run.GetNamespace(), stderr)
+}
+
+func (r *runner) connectTo(namespace string, stderr io.Writer) (*cluster.Client, error) {
 	if r.Debug && !r.DryRun && r.Keyboard() == nil {
 		return nil, command.Usagef("--debug opens a shell, so standard input must be a terminal; remove the flag or the redirection")
 	}
 	flags := r.Cluster
-	flags.Namespace, flags.Linted = p.Run.GetNamespace(), true
+	flags.Namespace, flags.Linted = namespace, true
 	return flags.ConnectCurrent(stderr)
 }
 
@@ -126,7 +172,7 @@ func (r *runner) connect(p *plan.Plan, stderr io.Writer) (*cluster.Client, error
 func (r *runner) newScreen() *live.Screen {
 	out, ok := r.Out.(*os.File)
 	width, height := command.TerminalSize(r.Out)
-	if !ok || width == 0 || height == 0 || r.Plain || r.Debug || r.Getenv("TERM") == "dumb" || terminal.InBackground(out) {
+	if !ok || width == 0 || height == 0 || r.Plain || r.Detach || r.Debug || r.Getenv("TERM") == "dumb" || terminal.InBackground(out) {
 		return nil
 	}
 	return live.NewScreen(out)

@@ -30,7 +30,7 @@ func (r *runner) watch(ctx context.Context, this *round, options execute.Options
 		}
 		options.Watcher.Track(dirs, this.files, this.input.ReadAt)
 		if err == nil {
-			if err = r.checkAndExecute(ctx, this.plan, options); errors.As(err, new(command.UsageError)) {
+			if err = r.checkAndExecute(ctx, this, options); errors.As(err, new(command.UsageError)) {
 				return err
 			}
 		}

@@ -1,0 +1,141 @@
+// Package lastrun remembers which runs "millrace run" has started from a file, so that --failed can find the tasks that failed.
+//
+// The record is in the user's cache directory. It therefore never names a run of another user, of another checkout or of Pipelines-as-Code.
+package lastrun
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"millrace/crds"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/command"
+	"millrace/internal/cli/definitions"
+	"millrace/internal/cli/describe"
+	"millrace/internal/cli/lint"
+	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/worktree"
+)
+
+const (
+	maxRuns = 20                  // limits the requests of Failed
+	maxAge  = 30 * 24 * time.Hour // removes the records of files that no longer exist
+)
+
+// A History lists the latest run of one definition in one namespace, and the later runs of only some of its tasks.
+type History struct {
+	client *cluster.Client
+	target *lint.Object
+	file   string // has a line "KIND NAME UID" for each run, oldest first; "" if the user has no cache directory
+}
+
+// Of returns the history of the object that the user runs.
+func Of(client *cluster.Client, target *lint.Object) History {
+	h, source := History{client: client, target: target}, "."
+	if info, err := os.Stat(target.File()); err == nil && info.Mode().IsRegular() { // a pipe has no lasting name
+		source = target.File()
+	}
+	if source, err := worktree.Resolve(source); err == nil && worktree.CacheDir() != os.TempDir() {
+		key := sha256.Sum256(fmt.Appendf(nil, "%q", []string{client.REST.Host, client.Namespace, source, definitions.Describe(target)}))
+		h.file = filepath.Join(worktree.CacheDir(), "last-runs", fmt.Sprintf("%.16x", key))
+	}
+	return h
+}
+
+func (h History) lines() []string {
+	text, _ := os.ReadFile(h.file) // without a record, there is no earlier run
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return len(strings.Fields(line)) != 3 })
+}
+
+// Add records a run. partial means that --only or --failed has selected its tasks, so the failures of the other tasks still count.
+func (h History) Add(run runspec.Run, partial bool) error {
+	if h.file == "" {
+		return nil
+	}
+	var lines []string
+	if partial {
+		lines = h.lines()
+	}
+	if len(lines) >= maxRuns { // keep the first run, which is the only one with all tasks
+		lines = slices.Delete(lines, 1, 2)
+	}
+	lines = append(lines, fmt.Sprintf("%s %s %s\n", runspec.Kind(run), run.GetName(), run.GetUID()))
+	dir := filepath.Dir(h.file)
+	records, _ := os.ReadDir(dir) // the directory may not exist yet
+	for _, record := range records {
+		if info, err := record.Info(); err == nil && time.Since(info.ModTime()) > maxAge {
+			_ = os.Remove(filepath.Join(dir, record.Name())) // the next run tries again
+		}
+	}
+	return errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(h.file, []byte(strings.Join(lines, "\n")), 0o600))
+}
+
+// Failed returns the names of the tasks and matrix combinations that have failed, and have not passed since. It returns no names for a
+// failed TaskRun. If there is nothing to run again, it returns an error that says why.
+func (h History) Failed(ctx context.Context) (failed []string, _ error) {
+	var last *describe.Summary
+	lines := h.lines()
+	for i, line := range lines {
+		words := strings.Fields(line)
+		run, err := describe.Read(ctx, h.client.API, describe.Target{Kind: words[0], Namespace: h.client.Namespace, Name: words[1]})
+		switch gone := apierrors.IsNotFound(err) || err == nil && run.UID != words[2]; {
+		case gone && i == len(lines)-1:
+			return nil, refuse("your last run, %s %s, has been deleted", words[0], words[1])
+		case gone:
+		case err != nil:
+			return nil, fmt.Errorf("--failed: %w", err)
+		default:
+			last, failed = run, update(failed, run)
+		}
+	}
+	switch {
+	case last == nil:
+		return nil, refuse("you have not run %s from these files in namespace %s", definitions.Describe(h.target), h.client.Namespace)
+	case !last.Done:
+		return nil, command.InputError{Err: fmt.Errorf("--failed: your last run has not completed; wait for it, or run millrace cancel %s/%s %s",
+			strings.ToLower(last.Kind), last.Name, h.client.ScopeFlags())}
+	case len(failed) > 0, last.Kind == crds.KindTaskRun && last.State == describe.Failed:
+		return failed, nil
+	default:
+		return nil, refuse("no task failed in your last run, %s %s (%s)", last.Kind, last.Name, last.State)
+	}
+}
+
+func refuse(format string, args ...any) error {
+	return command.InputError{Err: fmt.Errorf("--failed: "+format+"; nothing was started; remove the flag for a full run", args...)}
+}
+
+// update adds the failures of run to failed, and removes what has passed in it. A task that was cancelled counts only if a timeout stopped it,
+// because the user may have cancelled the run in order to stop that task.
+func update(failed []string, run *describe.Summary) []string {
+	record := func(name string, t *describe.Task) {
+		timedOut := run.Reason == string(crds.PipelineRunReasonTimedOut) || strings.Contains(t.Message, crds.TimedOutSuffix)
+		switch {
+		case t.State == describe.Failed, t.State == describe.Cancelled && timedOut:
+			if !slices.Contains(failed, name) {
+				failed = append(failed, name)
+			}
+		case t.State == describe.Succeeded, t.State == describe.Reused, t.State == describe.Ignored:
+			failed = slices.DeleteFunc(failed, func(other string) bool { return other == name })
+		}
+	}
+	for _, t := range run.Tasks {
+		if !slices.ContainsFunc(t.Tasks, func(c *describe.Task) bool { return len(c.Matrix) > 0 }) || t.Kind == crds.KindPipelineRun {
+			record(t.Name, t)
+			continue
+		}
+		for _, combination := range t.Tasks {
+			record(runspec.CombinationName(t.Name, combination.Matrix), combination)
+		}
+	}
+	return failed
+}
