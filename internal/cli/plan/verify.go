@@ -205,7 +205,7 @@ func (p *Plan) checkClones(users []*sourceTask, upload string, withUnknown bool)
 		})
 		if len(dirs) > 0 && !t.final && (usedAfter || !slices.ContainsFunc(users, t.follows)) {
 			warnings = append(warnings, fmt.Sprintf("%s may put a commit in %q of workspace %q, in place of your files; "+
-				"if so, leave it out with --skip or --clone-task; --allow-clone turns this warning off", t, dirs[0], upload))
+				"if it only clones, name it with --clone-task; --allow-clone turns this warning off", t, dirs[0], upload))
 		}
 	}
 	return warnings

@@ -20,7 +20,7 @@ const (
 	testTask   = `{name: test, runAfter: [first], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], ` + echo + `}}`
 
 	mayReplace = `task "first" may put a commit in "." of workspace "source", in place of your files; ` +
-		`if so, leave it out with --skip or --clone-task; --allow-clone turns this warning off`
+		`if it only clones, name it with --clone-task; --allow-clone turns this warning off`
 	unused = `no task that runs uses the workspace "source", so the result does not depend on the upload`
 )
 
