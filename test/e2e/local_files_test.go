@@ -120,6 +120,7 @@ func (s space) stepsReportWhetherTheySawTheEdit(cli string) {
 		{name: test, taskSpec: {steps: [{name: s, image: busybox, script: "cat $(workspaces.app.path)/main"}]}},
 		{name: undo, runAfter: [test], taskSpec: {steps: [{name: s, image: busybox, script: "echo old >$(workspaces.source.path)/app/main"}]}}]}`),
 		"git init -q; mkdir app; echo old >app/main; git add .; git -c user.name=n -c user.email=e commit -qm m; echo edited >app/main")
-	s.expectParts(s.expectExit(command("-w", "source=./src"), 0), "[test : s] edited\n",
-		`warning: /workspace/source/app/main was reverted during step "undo/s"`, "The run may not have tested all of your changes")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "[test : s] edited\n", "did not test your changes",
+		`/workspace/source/app/main was reverted during step "undo/s"`, "pass --allow-untested")
+	s.expectParts(s.expectExit(command("-w", "source=./src", "--allow-untested"), 0), `warning: /workspace/source/app/main was reverted`)
 }

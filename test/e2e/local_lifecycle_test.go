@@ -137,7 +137,7 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
   {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
   {name: test, runAfter: [fetch], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], steps: [{image: busybox, script: ls}]}}]}}`)
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
-	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `warning: task "fetch" may put a commit`, "a commit replaced your changes")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `warning: task "fetch" may put a commit`, "did not test your changes")
 
 	// The CLI cannot evaluate this when expression, because it uses a context variable. Otherwise the CLI would report the skip before creating the run.
 	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
@@ -155,8 +155,8 @@ func (s space) editedTaskInTheClusterIsNamed(cli string) {
 		"echo '"+strings.Replace(task, "seq 3", "exit 1", 1)+"' >unit.yaml")
 	s.expectParts(s.expectExit(command("-w", "source=./src", "--clone-task=auto"), 1), `Secret "api": add the key token`)
 	s.must("patch", "secret", "api", "-p", `{"stringData": {"token": "x"}}`)
-	s.expectParts(s.expectExit(command("-w", "source=./src"), 0),
-		`the cluster's Task "unit" instead of src/unit.yaml: they differ`, "The run may not have tested all of your changes")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1),
+		`the cluster's Task "unit" instead of src/unit.yaml: they differ`, "did not test your changes")
 	_, lines, _ := strings.Cut(s.cliOutput(cli, 0, "logs", "--last", "--tail=2"), "\n")
 	s.expectOutput(lines, "[s] 2\n[s] 3\n")
 	s.expectParts(s.cliOutput(cli, 0, "list", "-o", "yaml"), "- kind: TaskRun\n", "reason: Succeeded")

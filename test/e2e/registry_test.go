@@ -201,7 +201,7 @@ func (s registrySpace) localFilesTravelWithoutRoot(cli string) {
 	dir, command := s.project(cli, strings.ReplaceAll(run, "image: busybox,", `image: busybox, securityContext: {runAsUser: 1234, runAsNonRoot: true,
       allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}},`),
 		"git init -q; git -c user.name=n -c user.email=e commit -qm m --allow-empty; mkdir dir; echo local >dir/file")
-	s.expectParts(s.expectExit(command("-w", "w=./src", "--out", "w:dir=out"), 0), "The run may not have tested all of your changes")
+	s.expectParts(s.expectExit(command("-w", "w=./src", "--out", "w:dir=out"), 0), `file was rewritten during step "a/`)
 	if got, err := os.ReadFile(filepath.Join(dir, "out/file")); string(got) != "local\na\nb\n" {
 		s.t.Errorf("the downloaded file has %q (%v)", got, err)
 	}

@@ -266,7 +266,7 @@ spec:
 	}
 	out, err := s.command("sed -i 's/exit 0/exit 1/' ci/unit.yaml; " + push + "; millrace run").CombinedOutput()
 	const want = `the cluster's Task "unit" instead of ci/unit.yaml: they differ`
-	if err != nil || !strings.Contains(string(out), want) || strings.Contains(string(out), "were seen") {
+	if err != nil || !strings.Contains(string(out), want) || strings.Contains(string(out), "Your files were seen") {
 		t.Errorf("with an older Task in the cluster, the command printed (%v):\n%s", err, out)
 	}
 }

@@ -81,7 +81,7 @@ func TestUploadIsTheCommitThatThePlanNames(t *testing.T) {
 
 func TestFileInGitLFSKeepsItsContentAndOtherFiltersApply(t *testing.T) {
 	n := newNamespace(t, ".gitattributes=big filter=lfs\nsecret filter=crypt\n", "big=content", "secret=plain")
-	shell(t, ".", "git init -q; git config filter.lfs.clean cksum; git config filter.crypt.clean 'tr a-z A-Z'")
+	shell(t, ".", "touch -d 2001-01-01 big; git init -q; git config filter.lfs.clean cksum; git config filter.crypt.clean 'tr a-z A-Z'")
 	require.Equal(t, shell(t, n.start(".,git=true").volume, "git status --porcelain; cat big secret"), "contentPLAIN")
 }
 

@@ -58,6 +58,7 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (v
 			v.add(e.checkDefinition(ctx, d, runs, lookups))
 		}
 	}
+	v.warnings = slices.DeleteFunc(v.warnings, func(line string) bool { return slices.Contains(v.untested, line) }) // from another version of the file
 	for _, lines := range [][]string{v.untested, v.warnings, v.facts} {
 		slices.Sort(lines)
 	}
@@ -119,6 +120,7 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 	// A guess is not enough to doubt a file that the command has read, but the cluster's copy is still compared.
 	likely := slices.DeleteFunc(slices.Clone(matching), func(l lookup) bool { return l.guessed && d.wasRead })
 	remote := slices.DeleteFunc(slices.Clone(likely), func(l lookup) bool { return l.inCluster.Name != "" })
+	isEdit := d.changed && (d.version == nil || d.latest == nil || !collect.Same(d.version.Typed, d.latest.Typed)) // of this object, not only of its file
 	const advice = "refer to it by name, and keep it in the directory of your Pipeline"
 	switch {
 	case d.latest == nil && len(likely) > 0:
@@ -126,10 +128,10 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 		return v
 	case d.latest == nil:
 		return v
-	case d.changed && slices.ContainsFunc(remote, func(l lookup) bool { return l.name != "" }):
+	case isEdit && slices.ContainsFunc(remote, func(l lookup) bool { return l.name != "" }):
 		v.fail("%s has your changes to %s, but the run used a copy from a resolver; %s", d.file, name, advice)
 		return v
-	case d.changed && len(remote) > 0:
+	case isEdit && len(remote) > 0:
 		v.warn("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; %s", d.file, name, advice)
 		return v
 	}
@@ -144,10 +146,12 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 	for _, l := range matching {
 		switch err := e.compare(ctx, d.file, version, d.latest, l.inCluster.Namespace); {
 		case call.UnlessGone(err) == nil:
-		case errors.Is(err, errDiffer) && d.changed && l.inCluster.Name != "":
-			v.fail("the run used the cluster's %s instead of %s: %v", name, d.file, err)
-		default:
+		case !errors.Is(err, errDiffer) || l.inCluster.Name == "":
 			v.warn("the run may have used the cluster's %s instead of %s: %v", name, d.file, err)
+		case isEdit:
+			v.fail("the run used the cluster's %s instead of %s: %v", name, d.file, err)
+		default: // a pull request would get the cluster's copy too
+			v.warn("the run used the cluster's %s instead of %s: %v", name, d.file, err)
 		}
 	}
 	for _, run := range runs { // an edit may be in any step of the definition, even one that mounts no files

@@ -43,7 +43,7 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		push     = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
 		annotate = "sed -i.old 's/name: unit/&, annotations: {a: b}/' ci/unit.yaml"
 		instead  = `the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
-		differ   = instead + "they differ; if the file is meant for this run as it is, run kubectl apply -f ci/unit.yaml -n "
+		differ   = `the run used the cluster's Task "unit" instead of ci/unit.yaml: they differ; ` + "if the file is meant for this run as it is, run kubectl apply -f ci/unit.yaml -n "
 	)
 	older, applied := fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s"), fmt.Sprintf(task, "v1", ", type: string", "new", "1h0m0s")
 	for name, tc := range map[string]struct{ stored, then, namespace, upload, want string }{
@@ -64,7 +64,7 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		},
 		"in another namespace": {
 			stored: older, then: "sed -i.old 's/name: unit/&, namespace: a/' ci/unit.yaml",
-			want: instead + `they differ; if the file is meant for this run, change its namespace "a" to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
+			want: strings.Replace(instead, "may have ", "", 1) + `they differ; if the file is meant for this run, change its namespace "a" to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
 		},
 		"unknown field": {
 			stored: applied, then: "sed -i.old 's/image:/arg: [x], &/' ci/unit.yaml", want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
@@ -109,7 +109,11 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 			p, err := plan.New(in)
 			must(t, err)
 			r := n.createFor(p)
-			require.Equal(t, strings.Join(r.checkDefinitions(t.Context(), []runspec.Run{r.execution.run}).lines(), "\n"), tc.want)
+			found := r.checkDefinitions(t.Context(), []runspec.Run{r.execution.run})
+			require.Equal(t, strings.Join(found.lines(), "\n"), tc.want)
+			if name == "edited" || name == "pushed" { // only an edit that is not pushed fails the command
+				require.Equal(t, len(found.untested) > 0, name == "edited")
+			}
 		})
 	}
 }
@@ -222,7 +226,7 @@ func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 	const (
 		action = "{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: act}, spec: {image: %s}}"
 		push   = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
-		differ = `the run may have used the cluster's StepAction "act" instead of ci.yaml: they differ; ` +
+		differ = `the run used the cluster's StepAction "act" instead of ci.yaml: they differ; ` +
 			"if the file is meant for this run as it is, run kubectl apply -f ci.yaml -n ci" +
 			" (this also applies the file's other objects)"
 		unused = `ci.yaml has your changes to StepAction "act", which this run does not use`
@@ -233,8 +237,8 @@ func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 		"edited and applied": {"name: unit", "act", "new", ":", ""},
 		"edited and unused":  {"name: unit", "other", "old", ":", unused},
 		"pushed and unused":  {"name: unit", "other", "old", push, ""},
-		"named by a param":   {"name: unit", "$(params.p)", "old", push, differ},
-		"Task from a URL":    {"resolver: http", "other", "old", push, differ},
+		"named by a param":   {"name: unit", "$(params.p)", "old", push, strings.Replace(differ, "used", "may have used", 1)},
+		"Task from a URL":    {"resolver: http", "other", "old", push, strings.Replace(differ, "used", "may have used", 1)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNamespace(t, "ci.yaml="+fmt.Sprintf(action, "old")+

@@ -47,7 +47,8 @@ func CommitChanges(ctx context.Context, workTree, cache, exclude string) (*Commi
 		newObjects: filepath.Join(cache, temporaryPrefix+digest(workTree+s.head)),
 	}
 	tidy(cache, c.entryPrefix())
-	if err := cmp.Or(os.MkdirAll(c.newObjects, 0o700), os.Chtimes(c.newObjects, time.Now(), time.Now())); err != nil {
+	if err := cmp.Or(os.MkdirAll(c.newObjects, 0o700), os.Chtimes(c.newObjects, time.Now(), time.Now()),
+		os.WriteFile(filepath.Join(cache, ".gitignore"), []byte("*\n"), 0o600)); err != nil { // the cache may be inside the work tree
 		return nil, err
 	}
 	scratch, err := os.MkdirTemp(cache, temporaryPrefix)

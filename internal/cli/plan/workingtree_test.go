@@ -306,7 +306,7 @@ func TestWorkingTreeAsksOnlyForSecretsAndSettings(t *testing.T) {
 		  workspaces: [{name: ws}, {name: netrc}, {name: maven-repo}, {name: docker-config}]}]}`)
 	report, _ := substitute(t, files, Arguments{})
 	require.Equal(t, report, `Running PipelineRun "r" from stdin on your files (-w ws=.,git=true), leaving out task "fetch"
-Supplied -p rev=`+commit+` -p git-branch=topic -w maven-repo=new-pvc:1Gi, and nothing for the optional workspace "netrc", number
+Supplied -p rev=`+commit+` -p git-branch=local-23d611a6 -w maven-repo=new-pvc:1Gi, and nothing for the optional workspace "netrc", number
 error: PipelineRun "r" requires the param "image"; pass -p image=VALUE
 PipelineRun "r" requires the workspace "docker-config"; pass -w docker-config=SOURCE, where SOURCE is `+WorkspaceSources)
 }
