@@ -155,6 +155,7 @@ func TestSecondSignalExitsImmediately(t *testing.T) {
 			if c.second == 0 {
 				close(unblock)
 			} else {
+				time.Sleep(time.Second) // signals that arrive together count as one
 				must(t, cmd.Process.Signal(c.second))
 			}
 			<-ended

@@ -16,13 +16,28 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// SignalContext returns a context that the first SIGINT or SIGTERM cancels, or one of the other signals. A second SIGINT or SIGTERM exits
-// the process. If that were left to the Go runtime, PID 1 would exit with the code of a UsageError.
-func SignalContext(ctx context.Context, others ...os.Signal) (_ context.Context, stop func()) {
+// duplicateWindow is how long after the first signal another one counts as the same. For example, GNU timeout sends its signal to the
+// command, and then to the command's process group.
+const duplicateWindow = 500 * time.Millisecond
+
+// SignalContext returns a context that the first SIGINT or SIGTERM cancels. A later SIGINT or SIGTERM exits the process, and is logged to the
+// logger of ctx. If that were left to the Go runtime, PID 1 would exit with the code of a UsageError.
+func SignalContext(ctx context.Context) (_ context.Context, stop func()) {
+	return signalContext(ctx, func(s os.Signal) {
+		klog.FromContext(ctx).Info("Received a second signal during shutdown; exiting immediately", "signal", s.String())
+		klog.Flush()
+	})
+}
+
+// signalContext is SignalContext with a function that announces the exit, and with other signals that also cancel the context.
+func signalContext(ctx context.Context, announceExit func(os.Signal), others ...os.Signal) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, append(others, os.Interrupt, syscall.SIGTERM)...)
-	go handleSignals(signals, cancel)
+	go handleSignals(signals, cancel, func(s syscall.Signal) {
+		runBriefly(func() { announceExit(s) })
+		os.Exit(ExitCode(InterruptedError{Signal: s}))
+	})
 	return ctx, func() {
 		signal.Stop(signals)
 		close(signals)
@@ -36,7 +51,10 @@ func (s Streams) CatchSignals(ctx context.Context) (_ context.Context, _ Streams
 	if !signal.Ignored(syscall.SIGHUP) { // under nohup, SIGHUP must stay ignored
 		hangup = append(hangup, syscall.SIGHUP)
 	}
-	ctx, stopSignals := SignalContext(ctx, hangup...)
+	original := s
+	ctx, stopSignals := signalContext(ctx, func(os.Signal) {
+		original.Println("millrace: interrupted again, so exiting without cleaning up; to find a run that is still running, use millrace list")
+	}, hangup...)
 	ctx, cancel := context.WithCancelCause(ctx)
 	// Subscribing to SIGPIPE makes a write to a closed pipe return an error instead of killing the process. pipeWriter handles that error.
 	// The signal itself must not cancel the command, because a dropped network connection also raises it. So the channel is never read.
@@ -62,25 +80,26 @@ func Interruption(ctx context.Context) error {
 	return InterruptedError{Signal: syscall.SIGINT}
 }
 
-func handleSignals(signals <-chan os.Signal, cancel context.CancelCauseFunc) {
-	onNext, interrupted := make(chan func(), 1), false
+func handleSignals(signals <-chan os.Signal, cancel context.CancelCauseFunc, exit func(syscall.Signal)) {
+	onNext, first := make(chan func(), 1), time.Time{}
 	for s := range signals {
 		switch number, _ := s.(syscall.Signal); {
 		case number == syscall.SIGHUP: // a closing terminal sends several
 			cancel(InterruptedError{Signal: number})
-		case interrupted:
+		case !first.IsZero():
 			select {
 			case handle := <-onNext:
 				handle()
 			default:
-				logForcedExit(s)
-				os.Exit(ExitCode(InterruptedError{Signal: number}))
+				if time.Since(first) >= duplicateWindow {
+					exit(number)
+				}
 			}
 		case number == syscall.SIGINT:
-			interrupted = true
+			first = time.Now()
 			cancel(InterruptedError{number, onNext})
 		default:
-			interrupted = true
+			first = time.Now()
 			cancel(InterruptedError{Signal: syscall.SIGINT}) // one SIGTERM has the exit code of Ctrl-C
 		}
 	}
@@ -123,17 +142,15 @@ func (p pipeWriter) Write(text []byte) (int, error) {
 	return n, err
 }
 
-// logForcedExit logs why the process exits. It waits at most a second, because the write blocks if
-// nothing reads stderr.
-func logForcedExit(s os.Signal) {
-	logged := make(chan struct{})
+// runBriefly waits at most a second for write, which blocks if nothing reads stderr.
+func runBriefly(write func()) {
+	written := make(chan struct{})
 	go func() {
-		defer close(logged)
-		klog.InfoS("Received a second signal during shutdown; exiting immediately", "signal", s.String())
-		klog.Flush()
+		defer close(written)
+		write()
 	}()
 	select {
-	case <-logged:
+	case <-written:
 	case <-time.After(time.Second):
 	}
 }
