@@ -223,3 +223,13 @@ func TestRerunWithoutFailedFlagPlansToRunEveryTask(t *testing.T) {
 		t.Errorf("exit %d\n%s%s\nwant\n%s", code, out, errOut, want)
 	}
 }
+
+func TestRerunPreviewNamesTheFailedCombinations(t *testing.T) {
+	c, _ := failedRun(t)
+	const spec = `{tasks: [{name: clone}, {name: deploy, runAfter: [clone], matrix: {params: [{name: env, value: [test]}]}}]}`
+	c.put("pipelineruns/a", "spec: {pipelineSpec: "+spec+"}", "status: {pipelineSpec: "+spec+"}")
+	c.put("taskruns/a-deploy", "metadata: {labels: {tekton.dev/pipelineTask: deploy}}", "spec: {params: [{name: env, value: test}]}")
+	if _, out, errOut, _ := c.rerun(t, "--failed", "--dry-run"); !strings.HasSuffix(out, "\ndeploy[env=test]  run     it did not succeed\n") {
+		t.Errorf("the preview does not end with the combination:\n%s%s", out, errOut)
+	}
+}

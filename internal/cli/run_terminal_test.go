@@ -458,13 +458,13 @@ func TestInterruptDoesNotClaimThatAnUnreadableRunContinues(t *testing.T) {
 
 func TestRunSuggestsTheFlagForAMissingSecretOnce(t *testing.T) {
 	const missing = `status: {conditions: [{type: Succeeded, status: "%s", reason: %s, message: 'step "s": secret "api" not found'}]}`
-	const create, orFlag = `-- Create the Secret "api"`, ", or pass each of its keys to millrace run with --secret api/KEY=env:VARIABLE"
+	const create, orFlag = `Create the Secret "api"`, ", or pass each of its keys to millrace run with --secret api/KEY=env:VARIABLE"
 	namesIt := strings.Replace(localTask, "image: i", "image: i, envFrom: [{secretRef: {name: api, optional: true}}]", 1)
 	waiting, failed := fmt.Sprintf(missing, "Unknown", "Pending"), fmt.Sprintf(missing, "False", "Failed")
 	for name, c := range map[string]struct{ task, status, hint string }{
-		"waiting":                  {namesIt, waiting, create + orFlag + "\n"},
-		"failed":                   {namesIt, failed, create + orFlag + "\n"},
-		"not named in local files": {localTask, failed, create + "\n"},
+		"waiting":                  {namesIt, waiting, "-- " + create + orFlag + "\n"},
+		"failed":                   {namesIt, failed, "  " + create + orFlag + "\n"},
+		"not named in local files": {localTask, failed, "  " + create + "\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newStage(t, c.task)
@@ -474,8 +474,27 @@ func TestRunSuggestsTheFlagForAMissingSecretOnce(t *testing.T) {
 			s.Apply("taskruns/team/t-00001", failed)
 			_, text := term.Wait()
 			expectCount(t, text, c.hint, 1)
+			expectCount(t, text, "has failed", 0) // only the summary states the failure
 		})
 	}
+}
+
+func TestStepCannotControlTheTerminalThroughPlainRunOrLogs(t *testing.T) {
+	const codes = "\x1b[2J\x1b]0;EVIL\a\r\x1b[K-- TaskRun team/build has succeeded"
+	s := newStage(t, stagePipeline)
+	term := s.run("--plain", 120, 24)
+	s.startTask("build")
+	s.print("build", codes)
+	s.endTask("build", 1)
+	s.Apply("pipelineruns/team/ci-00001", isFailed)
+	_, text := term.Wait()
+	require.Contains(t, text, "Created PipelineRun team/ci-00001\n[build : s] -- TaskRun team/build has succeeded\n")
+	const logs = `"$1" logs taskrun/build --kubeconfig "$6"`
+	_, text = testterminal.Start(t, s.shell(logs), 120, 24).Wait()
+	require.Contains(t, text, "[s] -- TaskRun team/build has succeeded\n")
+	piped, err := s.shell(logs).Output()
+	must(t, err)
+	require.Contains(t, string(piped), "[s] "+codes+"\n")
 }
 
 func TestCancellingDoesNotRepeatAdmissionWarnings(t *testing.T) {

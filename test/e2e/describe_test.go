@@ -69,7 +69,7 @@ var describeNormalisers = []struct{ pattern, replacement string }{
 	{`(?m)  +\d+Mi  +- .*$`, " USAGE"},
 	{`(?m)STEPS  0s +\w+$`, "STEPS  AXIS"},
 	{` +(\d+m)?\d+s\b`, " T"},
-	{`(?m)^\*(.*─ db=)`, " $1"}, // drop the critical-path marker from matrix TaskRuns, because either may finish last
+	{`(?m)^\*(.*─ test\[db=)`, " $1"}, // drop the critical-path marker from matrix TaskRuns, because either may finish last
 	{`(waiting for a node: )0/\d+ nodes are available.*(\n  │    .*)*`, "${1}SCHEDULER MESSAGE"},
 }
 

@@ -45,7 +45,7 @@ func (s *logsSession) record(command string) {
 	fmt.Fprintf(&s.text, "$ %s\n", command)
 	err := cmd.Run()
 	for line := range strings.Lines(stderr.String()) {
-		if !strings.Contains(line, " is waiting: ") {
+		if !strings.Contains(line, " is waiting") {
 			s.text.WriteString("stderr: " + line)
 		}
 	}

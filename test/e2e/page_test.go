@@ -109,7 +109,7 @@ func (s pageShell) run(script string) string {
 
 var (
 	warningLine = regexp.MustCompile(`(?im)^.*(warning|^[EW]\d{4} ).*`) // [EW]\d{4} starts an error or warning in client-go's log
-	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting: .*`)
+	waitingLine = regexp.MustCompile(`(?m)^-- .* is waiting\b.*`)
 
 	// cancelledWatch matches a line that kubectl wait sometimes logs when it succeeds and cancels its own watch.
 	cancelledWatch = regexp.MustCompile(`^I\d{4} .*"Warning: watch ended with error".*watch stream: context canceled`)

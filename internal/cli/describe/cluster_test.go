@@ -27,22 +27,26 @@ import (
 type fakeCluster struct {
 	*testserver.Server
 
-	t       *testing.T
+	t       testing.TB
 	objects map[string][]metav1.Object // by resource
+	events  []corev1.Event             // of every pod
 	log     string                     // of every container
 }
 
-func newCluster(t *testing.T) *fakeCluster {
-	t.Helper()
-	c := &fakeCluster{Server: testserver.Start(t, apiserver.Config{}), t: t, objects: map[string][]metav1.Object{},
+func newCluster(tb testing.TB) *fakeCluster {
+	tb.Helper()
+	c := &fakeCluster{Server: testserver.Start(tb, apiserver.Config{}), t: tb, objects: map[string][]metav1.Object{},
 		log: "=== RUN TestLogin\n\x1b[31mFAIL\x1b[0m\tTestLogin\n"}
 	c.Handle("", func(w http.ResponseWriter, r *http.Request) {
 		if isList := !strings.Contains(r.URL.Path, "runs/"); r.Method != http.MethodGet || isList && r.FormValue("labelSelector") == "" {
-			t.Errorf("got the request %s %s, want only reads by name or by label", r.Method, r.URL)
+			tb.Errorf("got the request %s %s, want only reads by name or by label", r.Method, r.URL)
 		}
 		c.Model.ServeHTTP(w, r)
 	})
 	c.Handle("/log$", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, c.log) })
+	c.Handle("/events$", func(w http.ResponseWriter, _ *http.Request) {
+		testserver.WriteJSON(w, corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: c.events})
+	})
 	return c
 }
 

@@ -30,6 +30,8 @@ type Options struct {
 	Format   string // "json", or for Print also "yaml"; the default is text
 	Brief    bool   // leave out a failure's message if its title says the same
 	Usage    bool   // show the CPU and memory that the steps used
+	// Hint, if set, receives the message of each failure. If it returns text, that text follows the message.
+	Hint func(message string) string
 	// ClusterFlags holds flags such as "--context prod", which are added to each command that the output suggests. The value must
 	// already be quoted for a shell.
 	ClusterFlags string

@@ -2,11 +2,15 @@ package describe
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/cli/logs"
+	"millrace/internal/cli/runspec"
 )
 
 const podDeleted = "the pod has been deleted"
@@ -19,31 +23,66 @@ func newFailure(t *Task) *Failure {
 func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Failure {
 	f := newFailure(t)
 	f.Pod = tr.Status.PodName
-	if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Failed }); i >= 0 {
-		f.Step, f.ExitCode, f.Container = t.Steps[i].Name, t.Steps[i].ExitCode, t.Steps[i].container
+	if step, ok := runspec.StartFailure(t.Message); ok { // the container has no log
+		f.Step = step
+		blameStep(t.Steps, step)
+		return f
 	}
-	switch crds.TaskRunReason(t.Reason) {
-	case crds.TaskRunReasonSidecarFailed, crds.TaskRunReasonSidecarOOM:
-		if i := slices.IndexFunc(tr.Status.Sidecars, func(s crds.SidecarState) bool { return exitedWithError(s.Terminated) }); i >= 0 {
-			f.Container = tr.Status.Sidecars[i].Container
+	kept := tr.Status.Annotations[crds.StatusFailedLog]
+	hasOutput := kept != "" && !strings.HasPrefix(kept, logs.NotStartedMessage)
+	if mayHaveWaitedForProbe(tr) && !hasOutput && (pod == nil || pod.Annotations[crds.AnnotationReady] == "") {
+		// Without the pod, nothing shows whether the first step had started.
+		if problem := probeError(b.events[f.Pod], "sidecar-"); problem != "" {
+			t.Detail = "last error of a sidecar's probe: " + problem
+			return f
 		}
-	case crds.TaskRunReasonInitContainerFailed, crds.TaskRunReasonInitContainerOOM:
-		if pod == nil {
-			break
+	}
+	if f.Container = failedHelper(t, tr, pod); f.Container == "" {
+		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Failed }); i >= 0 {
+			f.Step, f.ExitCode, f.Container = t.Steps[i].Name, t.Steps[i].ExitCode, t.Steps[i].container
 		}
-		statuses := pod.Status.InitContainerStatuses
-		if i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return exitedWithError(s.State.Terminated) }); i >= 0 {
-			f.Container = statuses[i].Name
-		}
-	default:
 	}
 	if f.Container == tr.Status.Annotations[crds.StatusFailedContainer] {
-		f.keptLog = tr.Status.Annotations[crds.StatusFailedLog]
+		f.keptLog = kept
 	}
 	if f.Container != "" && pod == nil && b.podsListed {
 		f.LogError = podDeleted
 	}
 	return f
+}
+
+// blameStep marks the step that could not start as the only one that failed.
+func blameStep(steps []*Step, name string) {
+	for _, step := range steps {
+		if step.Name == name {
+			step.State = Failed
+		} else if step.State == Failed || step.State == Ignored && step.ExitCode == nil {
+			step.State = Cancelled
+		}
+	}
+}
+
+// helperExit matches a message that blames a sidecar or an init container.
+var helperExit = regexp.MustCompile(`^(?:"(sidecar-[^"]+)"|init container failed, "([^"]+)") exited `)
+
+// failedHelper returns the sidecar or init container that failed a TaskRun, or "".
+func failedHelper(t *Task, tr *crds.TaskRun, pod *corev1.Pod) string {
+	if match := helperExit.FindStringSubmatch(t.Message); match != nil {
+		return match[1] + match[2]
+	}
+	switch crds.TaskRunReason(t.Reason) {
+	case crds.TaskRunReasonSidecarFailed, crds.TaskRunReasonSidecarOOM:
+		if i := slices.IndexFunc(tr.Status.Sidecars, func(s crds.SidecarState) bool { return exitedWithError(s.Terminated) }); i >= 0 {
+			return tr.Status.Sidecars[i].Container
+		}
+	case crds.TaskRunReasonInitContainerFailed, crds.TaskRunReasonInitContainerOOM:
+		statuses := cmp.Or(pod, &corev1.Pod{}).Status.InitContainerStatuses
+		if i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return exitedWithError(s.State.Terminated) }); i >= 0 {
+			return statuses[i].Name
+		}
+	default:
+	}
+	return ""
 }
 
 func exitedWithError(exit *corev1.ContainerStateTerminated) bool {

@@ -30,7 +30,8 @@ type snapshot struct {
 	taskRuns     []*crds.TaskRun
 	customRuns   []*crds.CustomRun
 	pods         []corev1.Pod
-	podsErr      error // why the pods could not be listed; a summary does not need them
+	events       map[string][]corev1.Event // of the pods that are slow to start, by name
+	podsErr      error                     // why the pods could not be listed; a summary does not need them
 }
 
 // A client reads runs, pods and logs. It needs only get and list permissions.
@@ -58,6 +59,14 @@ func (c *client) summary(ctx context.Context, target Target, now func() time.Tim
 }
 
 func (c *client) fetch(ctx context.Context, target Target) (*snapshot, error) {
+	snap, err := c.fetchRuns(ctx, target)
+	if err == nil {
+		c.fetchEvents(ctx, snap, target.Namespace)
+	}
+	return snap, err
+}
+
+func (c *client) fetchRuns(ctx context.Context, target Target) (*snapshot, error) {
 	snap := &snapshot{}
 	if target.Kind != crds.KindTaskRun {
 		run, err := get[crds.PipelineRun](ctx, c, target, crds.ResourcePipelineRuns)
@@ -86,15 +95,17 @@ func (c *client) fetch(ctx context.Context, target Target) (*snapshot, error) {
 func (c *client) fetchChildren(ctx context.Context, snap *snapshot) error {
 	namespace := snap.pipelineRun.Namespace
 	runs := []*crds.PipelineRun{snap.pipelineRun}
+	seen := map[string]bool{snap.pipelineRun.Name: true}
 	for level := runs; hasChildren(level, crds.KindPipelineRun); {
 		listed, err := list[crds.PipelineRun](ctx, c, crds.APIVersion, namespace, crds.ResourcePipelineRuns, childSelector(level))
 		if err != nil {
 			return err
 		}
 		// Labels can form a cycle, so do not visit a run twice.
-		level = slices.DeleteFunc(listed, func(child *crds.PipelineRun) bool {
-			return slices.ContainsFunc(runs, func(seen *crds.PipelineRun) bool { return seen.Name == child.Name })
-		})
+		level = slices.DeleteFunc(listed, func(child *crds.PipelineRun) bool { return seen[child.Name] })
+		for _, child := range level {
+			seen[child.Name] = true
+		}
 		runs = append(runs, level...)
 	}
 	snap.pipelineRuns = runs[1:]

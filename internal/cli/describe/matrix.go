@@ -2,7 +2,6 @@ package describe
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,7 +9,7 @@ import (
 
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/rerunplan"
 )
 
 // matrix describes a matrix task that has at least one combination with a run.
@@ -27,7 +26,7 @@ func (p *pipeline) matrix(node *graph.Node, needs []*Task, ready time.Time) *Tas
 	slices.SortFunc(t.Tasks, func(a, b *Task) int {
 		return cmp.Or(cmp.Compare(matrixIndex(a), matrixIndex(b)), cmp.Compare(a.RunName, b.RunName))
 	})
-	nameCombinations(t.Tasks)
+	p.nameCombinations(node.Name, t.Tasks)
 	t.followCriticalPath(p.criticalCandidates(t.Tasks))
 
 	states := map[State]bool{}
@@ -55,18 +54,12 @@ func matrixIndex(t *Task) int {
 	return index
 }
 
-// nameCombinations names each combination by its display name if that is unique, or by its values.
-func nameCombinations(combinations []*Task) {
-	uses := map[string]int{}
+// nameCombinations names each combination by its values. If its run has been deleted, only its index is known.
+func (p *pipeline) nameCombinations(task string, combinations []*Task) {
 	for _, c := range combinations {
-		uses[c.DisplayName]++
-	}
-	for _, c := range combinations {
-		values := collect.Map(slices.Sorted(maps.Keys(c.Matrix)), func(name string) string { return name + "=" + c.Matrix[name] })
-		if uses[c.DisplayName] == 1 {
-			c.Name = c.DisplayName
+		if c.Name = rerunplan.CombinationName(task, c.Matrix, p.secrets); len(c.Matrix) == 0 {
+			c.Name = task + "[#" + strconv.Itoa(matrixIndex(c)) + "]"
 		}
-		c.Name = cmp.Or(c.Name, strings.Join(values, " "), "#"+strconv.Itoa(matrixIndex(c)))
 	}
 }
 

@@ -61,6 +61,7 @@ const (
 type renderer struct {
 	*Summary
 	clusterFlags               string
+	hint                       func(message string) string
 	coloured, brief            bool
 	timed                      bool // some row has times, and there is room for them
 	width, nameWidth, barWidth int
@@ -69,7 +70,7 @@ type renderer struct {
 
 func newRenderer(s *Summary, opts Options) *renderer {
 	width := min(max(cmp.Or(opts.Width, defaultWidth), minWidth), maxWidth)
-	return &renderer{Summary: s, clusterFlags: opts.ClusterFlags, coloured: opts.Colour, brief: opts.Brief, width: width}
+	return &renderer{Summary: s, clusterFlags: opts.ClusterFlags, hint: opts.Hint, coloured: opts.Colour, brief: opts.Brief, width: width}
 }
 
 // render returns the lines of the text output. If height is not 0, it returns at most that many.
@@ -367,6 +368,10 @@ func (r *renderer) failure(f *Failure) []string {
 	style, title := styleOf(Failed), plain(f.Task)+" failed"
 	if f.Step != "" {
 		title += " in step " + plain(f.Step)
+	} else if sidecar, ok := strings.CutPrefix(f.Container, "sidecar-"); ok {
+		title += " in sidecar " + plain(sidecar)
+	} else if f.Container != "" {
+		title += " in init container " + plain(f.Container)
 	}
 	if f.ExitCode != nil && *f.ExitCode != 0 { // a step fails with 0 if the kernel killed one of its other processes for lack of memory
 		title += fmt.Sprintf(" with exit code %d", *f.ExitCode)
@@ -378,6 +383,9 @@ func (r *renderer) failure(f *Failure) []string {
 	if !r.brief || f.ExitCode == nil || strings.TrimSuffix(f.Message, ": Error") != fmt.Sprintf("%q exited with code %d", f.Container, *f.ExitCode) {
 		lines = append(lines, r.wrapped(noColour, "  ", plain(joinNonEmpty(": ", f.Reason, f.Message)), 12)...)
 	}
+	if r.hint != nil && r.hint(f.Message) != "" { // never wrapped, so that it can be copied
+		lines = append(lines, "  "+r.paint(yellow, plain(r.hint(f.Message))))
+	}
 	for _, line := range f.Log {
 		for line = truncate(terminal.LogLine(line, false), maxLogColumns); ; {
 			var head string
@@ -388,7 +396,7 @@ func (r *renderer) failure(f *Failure) []string {
 			}
 		}
 	}
-	if f.LogError != "" {
+	if f.LogError != "" && (!r.brief || f.LogError != podDeleted) { // millrace run has just printed the log
 		return append(lines, r.wrapped(dim, "  ", "No log: "+plain(f.LogError), 3)...)
 	}
 	if len(f.Log) > 0 { // never wrapped, so that it can be copied

@@ -39,6 +39,9 @@ func taskRow(t *Task) row {
 			}
 		}
 	}
+	if len(t.Matrix) > 0 {
+		r.detail = joinNonEmpty("; ", plain(t.DisplayName), r.detail)
+	}
 	if t.Kind == kindMatrix {
 		r.name, r.detail = fmt.Sprintf("%s ×%d", r.name, len(t.Tasks)+t.NotStarted), ""
 	} else if t.State == Waiting && len(t.Phases) > 0 {

@@ -96,6 +96,7 @@ type Task struct {
 	needs        []*Task   // the tasks that it depends on
 	critical     []*Task   // the critical path through Tasks
 	failure      *Failure
+	wait         wait   // zero unless Detail explains a wait that the run's condition does not
 	failedFirst  string // the value of crds.StatusFailedFirst
 	results      []crds.TaskRunResult
 	stoppedPods  []string // the pods that a timeout or cancellation stopped after a step had started
@@ -169,11 +170,14 @@ type builder struct {
 	children   map[string][]metav1.Object // by the name in their parent label
 	pods       map[string]*corev1.Pod
 	podsListed bool
+	events     map[string][]corev1.Event // by the name of their pod
+	secrets    secretmarks.Set
 }
 
 // summarize describes the run in snap as of now.
 func summarize(snap *snapshot, now time.Time) *Summary {
 	b := &builder{children: map[string][]metav1.Object{}, pods: map[string]*corev1.Pod{}, podsListed: snap.podsErr == nil}
+	b.events, b.secrets = snap.events, secretsOf(snap)
 	addChildren(b, snap.pipelineRuns)
 	addChildren(b, snap.taskRuns)
 	addChildren(b, snap.customRuns)
@@ -198,7 +202,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	}
 	s.Namespace, s.Name, s.UID, s.Done = run.GetNamespace(), run.GetName(), string(run.GetUID()), s.State.done()
 	s.startDelay = startDelay(run)
-	if s.secrets = secretsOf(snap); len(s.secrets) > 0 {
+	if s.secrets = b.secrets; len(s.secrets) > 0 {
 		s.hideSecrets(s.secrets)
 	}
 	s.CriticalPath = markCriticalPath(s.Task, "")
@@ -258,7 +262,7 @@ func addChildren[T metav1.Object](b *builder, runs []T) {
 func childPath(path string, parent, child *Task) string {
 	switch {
 	case parent.Kind == kindMatrix:
-		return path + "[" + child.Name + "]"
+		return strings.TrimSuffix(path, parent.Name) + child.Name
 	case path == "":
 		return child.Name
 	default:

@@ -14,6 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/externalqueue"
+	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/retrywait"
 	"millrace/internal/stepusage"
@@ -69,7 +70,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	pod := b.pods[tr.Status.PodName]
 	switch t.State {
 	case Running:
-		t.State, t.Detail = progress(t, tr, pod)
+		t.State, t.Detail = progress(t, tr, pod, b.events[tr.Status.PodName])
 		if tr.Annotations[crds.AnnotationDebug] == "true" && !tr.IsCancelled() {
 			t.debuggedPod = tr.Status.PodName
 		}
@@ -253,26 +254,24 @@ func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
 }
 
 // progress returns the state of an unfinished TaskRun, and what it is doing or waiting for.
-func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
+func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event) (State, string) {
 	switch phase := t.Phases[len(t.Phases)-1].Kind; {
 	case tr.IsCancelled():
-		return Running, "being cancelled"
+		return Running, t.waitsFor(logs.RoutineWait, "being cancelled")
 	case t.Reason == string(crds.TaskRunReasonToBeRetried):
 		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)
-	case strings.HasPrefix(t.Message, `node "`): // the node is not ready, so the pod's status is out of date
-		return Running, t.Message
-	case strings.HasPrefix(t.Message, `"workspace-push" is retrying`), strings.HasPrefix(t.Message, "saving the workspace files"):
-		return Running, t.Message
+	case strings.HasPrefix(t.Message, `node "`), // the node is not ready, so the pod's status is out of date
+		strings.HasPrefix(t.Message, `"workspace-push" is retrying`):
+		return Running, t.waitsFor(logs.ShortWait, t.Message)
+	case strings.HasPrefix(t.Message, "saving the workspace files"):
+		return Running, t.waitsFor(logs.RoutineWait, t.Message)
 	case phase == Steps:
-		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Running }); i >= 0 {
-			return Running, fmt.Sprintf("step %s (%d of %d)", t.Steps[i].Name, i+1, len(t.Steps))
-		}
-		return Running, ""
+		return Running, t.stepsDetail(pod)
 	case phase == PodStart:
-		if name := unreadySidecar(pod); name != "" && len(tr.Status.Steps) > 0 && tr.Status.Steps[0].Running != nil {
-			return Starting, "waiting for sidecar " + name + " to be ready"
+		if name := startedUnreadySidecar(tr, pod); name != "" {
+			return Starting, t.sidecarDetail(name, pod, events)
 		}
-		return Starting, startDetail(t, tr)
+		return Starting, startDetail(t, tr, startActivity(pod, events))
 	case pod != nil:
 		return Queued, joinNonEmpty(": ", "waiting for a node", podScheduled(pod).Message)
 	default:
@@ -280,17 +279,33 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod) (State, string) {
 	}
 }
 
-// startDetail prefers the kubelet's reason for a stuck container to the run's message.
-func startDetail(t *Task, tr *crds.TaskRun) string {
+// startedUnreadySidecar returns the name of a sidecar whose readiness is all that the pod waits for, or "".
+// A native sidecar with a startup probe keeps the steps' containers from starting at all.
+func startedUnreadySidecar(tr *crds.TaskRun, pod *corev1.Pod) string {
+	name := unreadySidecar(pod)
+	isRunning := func(c corev1.ContainerStatus) bool { return c.Name == "sidecar-"+name && c.State.Running != nil }
+	if name != "" && (len(tr.Status.Steps) > 0 && tr.Status.Steps[0].Running != nil || slices.ContainsFunc(pod.Status.InitContainerStatuses, isRunning)) {
+		return name
+	}
+	return ""
+}
+
+// startDetail prefers the kubelet's reason for a stuck container to the run's message. activity is the result of startActivity.
+func startDetail(t *Task, tr *crds.TaskRun, activity string) string {
 	for _, step := range tr.Status.Steps {
 		if w := step.Waiting; w != nil && w.Message != "" {
 			return fmt.Sprintf("step %s: %s: %s", step.Name, w.Reason, w.Message)
 		}
 	}
-	if t.Message == "" || t.Message == "Pending" || t.Reason == string(crds.TaskRunReasonRunning) || strings.HasPrefix(t.Message, "pod status ") {
-		return "waiting for the pod's containers" // these messages describe a normal start
+	const normal = "waiting for the pod's containers"
+	switch isRunning := t.Reason == string(crds.TaskRunReasonRunning); {
+	case t.Message != "" && t.Message != "Pending" && !isRunning && !strings.HasPrefix(t.Message, "pod status "): // the others describe a normal start
+		return t.Message
+	case activity != "" || isRunning:
+		return t.waitsFor(logs.RoutineWait, cmp.Or(activity, normal))
+	default:
+		return normal
 	}
-	return t.Message
 }
 
 // queueDetail explains why a run has not started.
@@ -306,7 +321,7 @@ func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) st
 	case t.Reason == "" && managedBy != nil && *managedBy != "" && *managedBy != crds.ManagedBy:
 		return "waiting for the controller that spec.managedBy names: " + *managedBy
 	case t.Reason == "":
-		return "waiting for a controller to start it; if this lasts, run millrace preflight"
+		return "waiting for a controller to start it" + checkController
 	default:
 		return joinNonEmpty(": ", t.Reason, t.Message)
 	}

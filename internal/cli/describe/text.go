@@ -25,7 +25,7 @@ const (
 
 // plain makes text from the cluster safe to print on one line.
 func plain(text string) string {
-	return terminal.Plain(strings.NewReplacer("\n", " ", "\t", " ").Replace(strings.TrimSpace(text)), "")
+	return terminal.Plain(strings.ReplaceAll(strings.ReplaceAll(strings.TrimSpace(text), "\n", " "), "\t", " "), "")
 }
 
 // columns returns the width of text on a terminal.

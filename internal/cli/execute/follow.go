@@ -43,6 +43,7 @@ func (e *execution) follow(ctx context.Context) (runspec.Run, error) {
 	warn(err)
 	width, _ := command.TerminalSize(e.Out)
 	options := describe.Options{Colour: e.Colour(), Width: width, LogLines: describe.DefaultLogLines, ClusterFlags: e.client.KubectlFlags, Brief: true}
+	options.Hint = e.hint
 	if err := describe.Print(ctx, e.client.API, target, options, e.Out); err != nil {
 		warn(fmt.Errorf("%w\n%s: %s: %s", err, runspec.Name(completed), completed.Succeeded().Reason, completed.Succeeded().Message))
 	}
@@ -59,6 +60,7 @@ func (e *execution) printLogs(ctx context.Context, target describe.Target) error
 	config := logs.Config{
 		Kind: target.Kind, Follow: true, Tasks: e.Tasks, Progress: shell.Share(streams.Err), Colour: e.Colour(),
 		Explain: e.helpers.ExplainWaits(e.run), Hint: e.hint, OmitFailures: true, // the summary explains them
+		Terminal: command.IsTerminal(e.Out), Waits: describe.Waits(e.client.API, target),
 	}
 	if e.plan.Debug {
 		source = shell.WatchLogs(source)

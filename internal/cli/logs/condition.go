@@ -18,6 +18,9 @@ import (
 // RoutineWait is how long a run may wait for its volumes and its pod before the user is told about the wait.
 const RoutineWait = 30 * time.Second
 
+// ShortWait is how long any other wait may last before the user is told about it.
+const ShortWait = 5 * time.Second
+
 // routineMessage matches the condition messages that are normal while a run's volumes are provisioned and its pod starts.
 var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"` +
 	`|^pod status "(Initialized|Ready|PodReadyToStart)`)
@@ -27,7 +30,7 @@ func QuietPeriod(c crds.Condition) time.Duration {
 	if c.Reason == string(crds.TaskRunReasonStarted) || c.Reason == string(crds.TaskRunReasonPending) && routineMessage.MatchString(c.Message) {
 		return RoutineWait
 	}
-	return 5 * time.Second
+	return ShortWait
 }
 
 // waitAndReport is waitForChange, but reports the condition of a run that is slow to start running.
@@ -40,17 +43,25 @@ func waitAndReport[T runspec.Run](ctx context.Context, p *logPrinter, kind strin
 		if changed, err := waitForChange(quiet, p, resource, key, run, read); err == nil || quiet.Err() == nil || ctx.Err() != nil {
 			return changed, err
 		}
-		p.reportWait(kind, key, conditionText(c))
+		p.reportCondition(kind, key, c)
 	}
 	return waitForChange(ctx, p, resource, key, run, read)
 }
 
+// reportWait prints why a run waits, unless it has printed the same before.
 func (p *logPrinter) reportWait(kind string, key types.NamespacedName, text string) {
-	p.reportProgress(fmt.Sprintf("%s %s is waiting: %s", kind, key, text))
+	if rest, ok := strings.CutPrefix(text, "waiting for "); ok {
+		p.reportProgress(p.title(kind, key) + " is waiting for " + rest)
+	} else {
+		p.reportProgress(p.title(kind, key) + " is waiting: " + text)
+	}
 	p.reportHint(text)
 }
 
 func (p *logPrinter) reportProgress(text string) {
+	if _, repeated := p.reported.LoadOrStore(text, true); repeated {
+		return
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	fmt.Fprintln(p.Progress, "--", terminal.Plain(text, "")) //nolint:errcheck // best effort
@@ -60,17 +71,13 @@ func (p *logPrinter) reportHint(message string) {
 	if p.Hint == nil || p.Progress == nil {
 		return
 	}
-	hint := p.Hint(message)
-	if _, repeated := p.hints.LoadOrStore(hint, true); hint != "" && !repeated {
+	if hint := p.Hint(message); hint != "" {
 		p.reportProgress(hint)
 	}
 }
 
 // A schedulingWait tells the user why a pod is not scheduled yet. A log request does not reveal this: it returns an empty log, not an error.
-type schedulingWait struct {
-	since    time.Time
-	reported string
-}
+type schedulingWait struct{ since time.Time }
 
 func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.NamespacedName, run *crds.TaskRun, log *logPosition) {
 	c := run.Succeeded()
@@ -86,21 +93,16 @@ func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.Na
 			return
 		}
 	}
-	if text == "" && waited >= QuietPeriod(c) {
-		text = conditionText(c)
-	}
-	if text != "" && text != w.reported {
-		w.reported = text
+	if text != "" {
 		p.reportWait(crds.KindTaskRun, key, text)
+	} else if waited >= QuietPeriod(c) {
+		p.reportCondition(crds.KindTaskRun, key, c)
 	}
 }
 
 func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.Condition) {
-	if c.Status == corev1.ConditionFalse {
-		if !p.OmitFailures || p.Hint != nil && p.Hint(c.Message) != "" { // a hint needs its cause
-			p.writer.notef("%s %s has failed: %s: %s", kind, key, c.Reason, c.Message)
-		}
-		p.reportHint(c.Message)
+	if c.Status == corev1.ConditionFalse && !p.OmitFailures {
+		p.writer.notef("%s has failed: %s: %s", p.title(kind, key), c.Reason, c.Message)
 	}
 }
 
@@ -108,6 +110,8 @@ func (p *logPrinter) printFailure(kind string, key types.NamespacedName, c crds.
 func (p *logPrinter) printNoOutput(kind string, key types.NamespacedName, c crds.Condition) {
 	switch {
 	case p.OmitFailures && c.Status == corev1.ConditionFalse:
+	case len(p.Steps) > 0:
+		p.writer.notef("%s has no log for --step %s: %s", p.title(kind, key), strings.Join(p.Steps, ", "), conditionText(c))
 	case len(p.Tasks) > 0 && !p.Failed && kind == crds.KindPipelineRun:
 		p.writer.notef("%s %s has no log for --task %s: %s", kind, key, strings.Join(p.Tasks, ", "), conditionText(c))
 	case p.Failed:
@@ -115,7 +119,7 @@ func (p *logPrinter) printNoOutput(kind string, key types.NamespacedName, c crds
 	case c.Status == corev1.ConditionTrue:
 		p.writer.notef("%s %s has no log: %s", kind, key, conditionText(c))
 	default:
-		p.writer.notef("%s %s has no log yet: %s", kind, key, conditionText(c))
+		p.writer.notef("%s has no log yet: %s", p.title(kind, key), conditionText(c))
 	}
 }
 

@@ -38,7 +38,8 @@ func (p *logPrinter) printFailedTaskRun(ctx context.Context, key types.Namespace
 // printFailedTasks implements Config.Failed for a PipelineRun, and returns its condition.
 func (p *logPrinter) printFailedTasks(ctx context.Context, key types.NamespacedName, run *crds.PipelineRun) crds.Condition {
 	run = waitForCompletion(ctx, p, crds.KindPipelineRun, key, run, p.PipelineRun)
-	failures := p.failedDescendants(ctx, key, run, p.isSelected)
+	p.checkTasks(run)
+	failures := p.failedDescendants(ctx, key, run, newSelection(p.Tasks))
 	hasCause := slices.ContainsFunc(failures, func(f failedRun) bool { return f.isCause })
 	for _, f := range failures {
 		if !f.cancelled || !hasCause {
@@ -65,13 +66,13 @@ func (p *logPrinter) failedDescendants(ctx context.Context, key types.Namespaced
 	if _, visited := p.visitedRuns.LoadOrStore(key.Name, true); visited {
 		return nil
 	}
-	children := slices.DeleteFunc(unseenChildren(run, key.Name, map[string]bool{}), func(child childRun) bool { return !selected(run, child) })
+	children := slices.DeleteFunc(unseenChildren(run, map[string]bool{}), func(child childRun) bool { return !selected.mayInclude(child) })
 	failures, errs := make([][]failedRun, len(children)), make([]error, len(children))
 	var reads errgroup.Group
 	reads.SetLimit(maxParallelReads)
 	for i, child := range children {
 		reads.Go(func() error {
-			failures[i], errs[i] = p.failuresOfChild(ctx, types.NamespacedName{Namespace: key.Namespace, Name: child.Name}, child)
+			failures[i], errs[i] = p.failuresOfChild(ctx, types.NamespacedName{Namespace: key.Namespace, Name: child.Name}, child, selected)
 			return nil
 		})
 	}
@@ -82,21 +83,29 @@ func (p *logPrinter) failedDescendants(ctx context.Context, key types.Namespaced
 	return slices.Concat(failures...)
 }
 
-func (p *logPrinter) failuresOfChild(ctx context.Context, key types.NamespacedName, child childRun) ([]failedRun, error) {
+func (p *logPrinter) failuresOfChild(ctx context.Context, key types.NamespacedName, child childRun, parent selection) ([]failedRun, error) {
 	switch child.Kind {
 	case crds.KindTaskRun:
 		run, err := p.getChildTaskRun(ctx, key)
-		if err != nil || !run.IsFailed() {
+		if err != nil {
 			return nil, err
 		}
-		return []failedRun{failedTaskRun(key, run, child.label+" : ")}, nil
+		selected := p.narrow(parent, child, run)
+		if selected.all {
+			p.noteSteps(run.Status.TaskSpec)
+		}
+		if !selected.all || !run.IsFailed() {
+			return nil, nil
+		}
+		return []failedRun{failedTaskRun(key, run, selected.name+" : ")}, nil
 	case crds.KindPipelineRun:
 		run, err := getWithRetry(ctx, p, key, p.PipelineRun)
 		if err != nil {
 			return nil, fmt.Errorf("get PipelineRun %s: %w", key, err)
 		}
-		failures := p.failedDescendants(ctx, key, run, allChildren)
-		if !run.IsFailed() {
+		selected := p.narrow(parent, child, run)
+		failures := p.failedDescendants(ctx, key, run, selected)
+		if !selected.all || !run.IsFailed() {
 			return failures, nil
 		}
 		cancelled := run.Succeeded().Reason == string(crds.PipelineRunReasonCancelled)
@@ -123,11 +132,8 @@ func (p *logPrinter) printFailedRun(ctx context.Context, f failedRun) {
 		return
 	}
 	failedStep := failedStepContainer(f.task)
-	containers := slices.DeleteFunc(stepContainers(f.task), func(c container) bool { return c.name != failedStep })
-	if p.Sidecars {
-		containers = append(containers, sidecarContainers(f.task)...)
-	}
-	for _, c := range containers {
+	steps, sidecars := p.selectedContainers(f.task)
+	for _, c := range append(slices.DeleteFunc(steps, func(c container) bool { return c.name != failedStep }), sidecars...) {
 		_, err := p.printContainer(ctx, f.key, f.task, len(f.task.Status.RetriesStatus), f.label, c)
 		p.recordFailure(ctx, err)
 	}
@@ -137,6 +143,9 @@ func (p *logPrinter) printFailedRun(ctx context.Context, f failedRun) {
 // failedStepContainer returns the container of the first step that failed the run, or "" if none
 // did. Skipped steps also have a non-zero exit code, but never ran.
 func failedStepContainer(run *crds.TaskRun) string {
+	if _, ok := runspec.StartFailure(run.Succeeded().Message); ok { // the container that failed has no log
+		return ""
+	}
 	for _, step := range run.Status.Steps {
 		exit := step.Terminated
 		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (exit == nil || crds.StepFailed(exit)) {

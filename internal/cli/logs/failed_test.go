@@ -80,7 +80,7 @@ func TestLogsOfFailedStepsAreFoundInNestedPipelines(t *testing.T) {
 	nested.Status.ChildReferences = []crds.ChildStatusReference{{Kind: crds.KindTaskRun, Name: "deep", PipelineTaskName: "t"}}
 	done(&nested.Status.Conditions, corev1.ConditionFalse, "Failed", "m")
 	s.pipelines["build-nested"] = nested
-	wantLines(t, printed(t, s, Config{Failed: true}), "[t : bad] output", "-- TaskRun ci/deep has failed: StepFailed: m",
+	wantLines(t, printed(t, s, Config{Failed: true}), "[nested/t : bad] output", "-- TaskRun ci/deep has failed: StepFailed: m",
 		"-- PipelineRun ci/build-nested has failed: Failed: m")
 
 	nested.Status.ChildReferences = nil // Now the nested PipelineRun failed before starting any task.

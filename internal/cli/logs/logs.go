@@ -13,7 +13,7 @@
 //  6. A log that is gone or may be incomplete is an error, unless its step never started.
 //     Everything that was received is still printed.
 //  7. The reason for a run's failure is printed last. A run without a log prints its condition.
-//  8. Log lines are printed verbatim. Control characters in names and messages are escaped.
+//  8. Log lines are printed verbatim, except to a terminal. Control characters in names and messages are escaped.
 //
 // [Print] starts a goroutine for each child run and sidecar, and waits for all of them.
 package logs
@@ -27,7 +27,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -73,9 +72,11 @@ type Config struct {
 	// Explain, if set, is called every few seconds while a TaskRun's pod is unscheduled, to find out why. If it returns text, Print
 	// writes that text to Progress in place of the run's condition. If it returns an error, Print stops.
 	Explain func(ctx context.Context, run *crds.TaskRun, waited time.Duration) (string, error)
+	// Waits, if set, is called every few seconds with Follow. Print writes the waits that last to Progress.
+	Waits func(ctx context.Context) []Wait
 	// OmitFailures leaves it to the caller to say why runs have failed.
 	OmitFailures bool
-	// Hint, if set, receives each message that says why a run waits or has failed. If it returns text, Print writes that text to Progress, once.
+	// Hint, if set, receives each message that says why a run waits. If it returns text, Print writes that text to Progress, once.
 	Hint func(message string) string
 	// Follow streams the logs until the run completes.
 	Follow bool
@@ -85,10 +86,15 @@ type Config struct {
 	Timestamps bool
 	// Colour gives each step's prefix a different colour.
 	Colour bool
+	// Terminal means that the output is a terminal. Of a step's control sequences, only colours then pass, and only with Colour.
+	Terminal bool
 	// Sidecars includes sidecar logs: alongside the steps with Follow, and otherwise after them.
 	Sidecars bool
 	// Tasks, if not empty, limits the logs to these tasks of a PipelineRun. Naming a nested pipeline selects all its tasks.
+	// A name may be that of a combination, or a path into a nested pipeline, such as deploy/test[os=linux].
 	Tasks []string
+	// Steps, if not empty, limits the logs to the steps and sidecars that have these names.
+	Steps []string
 	// OpenStep, if set, is called for each step, and the step's lines go to the result instead of the output. The argument prefix
 	// is the text that would precede each line.
 	OpenStep func(taskRun, prefix string) StepLog
@@ -112,18 +118,16 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	writer := &lineWriter{out: out, useColour: cfg.Colour, colourIndex: map[string]int{}, onError: stop}
-	p := &logPrinter{Cluster: c, Config: cfg, root: key, writer: writer, cancel: stop}
-	var condition crds.Condition
-	pipeline, _ := run.(*crds.PipelineRun)
-	switch task, isTask := run.(*crds.TaskRun); {
-	case isTask && cfg.Failed:
-		condition = p.printFailedTaskRun(ctx, key, task)
-	case isTask:
-		condition = p.printTaskRun(ctx, key, task, "")
-	case cfg.Failed:
-		condition = p.printFailedTasks(ctx, key, pipeline)
-	default:
-		condition = p.printPipelineRun(ctx, key, pipeline, p.isSelected)
+	p := &logPrinter{Cluster: c, Config: cfg, root: key, writer: writer, cancel: stop, knownSteps: map[string]container{}}
+	if p.noteDeclaredSteps(run) {
+		if err := p.unknownStep(); err != nil {
+			return err
+		}
+	}
+	condition := p.printRun(ctx, run)
+	p.recordFailure(ctx, p.unmatchedTask())
+	if condition.Status == corev1.ConditionTrue || condition.Status == corev1.ConditionFalse { // until then, a later task may have the step
+		p.recordFailure(ctx, p.unknownStep())
 	}
 	if p.writer.lines.Load() == 0 && len(p.failures) == 0 && ctx.Err() == nil {
 		p.printNoOutput(runspec.Kind(run), key, condition)
@@ -137,6 +141,35 @@ func Print(ctx context.Context, c Cluster, key types.NamespacedName, cfg Config,
 		p.failures = append(p.failures, fmt.Errorf("%s %s has not completed; add --follow to wait for its result", runspec.Kind(run), key))
 	}
 	return errors.Join(p.failures...)
+}
+
+// printRun prints the logs of the top-level run, and returns its last condition.
+func (p *logPrinter) printRun(ctx context.Context, run runspec.Run) crds.Condition {
+	if p.Follow && p.Waits != nil && p.Progress != nil {
+		var monitor sync.WaitGroup
+		defer monitor.Wait()
+		following, stop := context.WithCancel(ctx)
+		defer stop()
+		monitor.Go(func() { p.monitorWaits(following) })
+	}
+	pipeline, _ := run.(*crds.PipelineRun)
+	switch task, isTask := run.(*crds.TaskRun); {
+	case isTask && p.Failed:
+		return p.printFailedTaskRun(ctx, p.root, task)
+	case isTask:
+		return p.printTaskRun(ctx, p.root, task, "")
+	case p.Failed:
+		return p.printFailedTasks(ctx, p.root, pipeline)
+	default:
+		return p.printPipelineRun(ctx, p.root, pipeline, newSelection(p.Tasks))
+	}
+}
+
+// checkTasks checks Config.Tasks again, because the top-level run's Pipeline may have been resolved after Print started.
+func (p *logPrinter) checkTasks(run *crds.PipelineRun) {
+	if err := CheckTasks(run, p.Tasks); err != nil {
+		p.cancel(err)
+	}
 }
 
 // findRun returns the TaskRun or PipelineRun that key names. kind may be empty.
@@ -179,13 +212,17 @@ type logPrinter struct {
 
 	root        types.NamespacedName // the run that Print was called for
 	writer      *lineWriter
-	hints       sync.Map                // the results of Hint that have been printed
+	reported    sync.Map                // the lines that have been written to Progress
+	explained   sync.Map                // names of the runs for which Waits has a wait
+	taskNames   sync.Map                // maps the name of each child run that was read to the path of its task
+	foundTasks  sync.Map                // the values of Tasks that have selected a run
 	visitedRuns sync.Map                // names of the PipelineRuns that have been visited
 	cancel      context.CancelCauseFunc // cancels all streams
 
-	mu          sync.Mutex // also serializes writes to Progress
-	failures    []error    // permanent errors, which Print returns
-	outageNoted time.Time  // when the last notice about retries was printed
+	mu          sync.Mutex           // also serializes writes to Progress
+	failures    []error              // permanent errors, which Print returns
+	knownSteps  map[string]container // the steps and sidecars of the selected tasks, by log prefix
+	outageNoted time.Time            // when the last notice about retries was printed
 }
 
 // recordFailure saves err for Print to return. A Forbidden error also cancels all log streams,
@@ -213,10 +250,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 	if _, visited := p.visitedRuns.LoadOrStore(key.Name, true); visited { // forged childReferences can form a cycle
 		return run.Succeeded()
 	}
-	var children errgroup.Group
-	if !p.Follow {
-		children.SetLimit(1) // print the children in order
-	}
+	var children sync.WaitGroup
 	seen := map[string]bool{}
 	var order printOrder
 	var err error
@@ -226,16 +260,19 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 		if p.Follow && run.HasParallelismLimit() {
 			hasCompleted = p.completionCheck(ctx, key.Namespace)
 		}
-		for _, child := range unseenChildren(run, key.Name, seen) {
+		if key == p.root && len(seen) == 0 {
+			p.checkTasks(run)
+		}
+		for _, child := range unseenChildren(run, seen) {
+			if !p.Follow {
+				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, selected))
+				continue
+			}
 			upstream, done := order.add(child, hasCompleted)
-			isSelected := selected(run, child) // the goroutine must not read run, which this loop reassigns
-			children.Go(func() error {
+			children.Go(func() {
 				defer close(done)
-				for _, other := range upstream {
-					<-other
-				}
-				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, isSelected))
-				return nil
+				awaitAll(upstream)
+				p.recordFailure(ctx, p.printChild(ctx, key.Namespace, child, selected))
 			})
 		}
 		if !p.Follow || run.IsDone() {
@@ -247,34 +284,39 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 			run, err = waitForChange(ctx, p, crds.ResourcePipelineRuns, key, run, p.PipelineRun)
 		}
 	}
-	_ = children.Wait() // the goroutines record their errors in p.failures
-	if p.recordFailure(ctx, err); err == nil {
+	children.Wait()
+	if p.recordFailure(ctx, err); err == nil && (selected.all || key == p.root) {
 		p.printFailure(crds.KindPipelineRun, key, run.Succeeded())
 	}
 	return run.Succeeded()
 }
 
-func (p *logPrinter) printChild(ctx context.Context, namespace string, child childRun, selected bool) error {
+func (p *logPrinter) printChild(ctx context.Context, namespace string, child childRun, parent selection) error {
 	key := types.NamespacedName{Namespace: namespace, Name: child.Name}
-	if !selected {
+	if !parent.mayInclude(child) {
 		p.reportWaits(ctx, key, child.Kind)
 		return nil
 	}
 	switch child.Kind {
 	case crds.KindTaskRun:
 		run, err := p.getChildTaskRun(ctx, key)
-		if err == nil {
-			p.printTaskRun(ctx, key, run, child.label+" : ")
+		if err != nil {
+			return err
 		}
-		return err
+		if selected := p.narrow(parent, child, run); selected.all {
+			p.printTaskRun(ctx, key, run, selected.name+" : ")
+		} else {
+			p.reportWaits(ctx, key, child.Kind)
+		}
+		return nil
 	case crds.KindPipelineRun:
 		run, err := getWithRetry(ctx, p, key, p.PipelineRun)
 		if err == nil {
-			p.printPipelineRun(ctx, key, run, allChildren)
+			p.printPipelineRun(ctx, key, run, p.narrow(parent, child, run))
 		}
 		return err
 	default:
-		p.writer.notef("%s is a %s, which has no steps", child.label, child.Kind)
+		p.writer.notef("%s is a %s, which has no steps", p.narrow(parent, child, nil).name, child.Kind)
 		return nil
 	}
 }
@@ -301,7 +343,7 @@ func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName,
 		}
 		if len(run.Status.RetriesStatus) <= attempt {
 			if awaitsRetry(run) {
-				p.writer.notef("TaskRun %s is waiting: %s", key, conditionText(run.Succeeded()))
+				p.writer.notef("%s is waiting: %s", p.title(crds.KindTaskRun, key), conditionText(run.Succeeded()))
 			}
 			p.printFailure(crds.KindTaskRun, key, run.Succeeded())
 			return run.Succeeded()

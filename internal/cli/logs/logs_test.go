@@ -334,6 +334,7 @@ func TestParallelTasksInterleaveWholeLines(t *testing.T) {
 func TestTasksArePrintedInOrder(t *testing.T) {
 	s := newFakeCluster()
 	pipeline := &crds.PipelineRun{}
+	pipeline.Name = "build"
 	for _, c := range []struct{ name, task string }{{"one", "one"}, {"two", "two"}, {"build-m-0", "m"}, {"build-m-1", "m"}} { // m is a matrix task
 		s.taskRuns[c.name] = run(c.name, "s")
 		s.logs[c.name+"-pod/step-s"] = strings.NewReader("hello\n")

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -32,11 +32,8 @@ func upstreamTasks(g *graph.Graph, task string) map[string]bool {
 			}
 		}
 	}
-	if i, ok := g.Find(task); ok && g.Nodes[i].Final {
-		add(g.Order)
-	} else if ok {
-		add(g.Nodes[i].Needs)
-	}
+	_, needs := findTask(g, task)
+	add(needs)
 	return upstream
 }
 
@@ -44,34 +41,53 @@ func upstreamTasks(g *graph.Graph, task string) map[string]bool {
 type childRun struct {
 	crds.ChildStatusReference
 
-	label string   // the prefix of its log lines
-	after []string // names of the children whose logs come first
+	parent   *crds.PipelineRun
+	isMatrix bool
+	upstream func() map[string]bool // returns the names of the tasks whose logs come first
 }
 
 // unseenChildren returns the run's children that are not in seen, and adds them to it. Each child
 // follows those it depends on; otherwise the order is that of the run's status.
-func unseenChildren(run *crds.PipelineRun, name string, seen map[string]bool) (children []childRun) {
-	g := taskGraph(run)
-	var add func(crds.ChildStatusReference)
-	add = func(ref crds.ChildStatusReference) {
-		if seen[ref.Name] {
+func unseenChildren(run *crds.PipelineRun, seen map[string]bool) (children []childRun) {
+	g, byTask := taskGraph(run), map[string][]crds.ChildStatusReference{}
+	for _, ref := range run.Status.ChildReferences {
+		byTask[ref.PipelineTaskName] = append(byTask[ref.PipelineTaskName], ref)
+	}
+	visited := map[string]bool{}
+	var add func(task string)
+	add = func(task string) {
+		if visited[task] {
 			return
 		}
-		seen[ref.Name] = true
-		child := childRun{ChildStatusReference: ref, label: childLabel(run, name, g, ref)}
-		upstream := upstreamTasks(g, ref.PipelineTaskName)
-		for _, other := range run.Status.ChildReferences {
-			if upstream[other.PipelineTaskName] {
-				add(other)
-				child.after = append(child.after, other.Name)
+		visited[task] = true
+		node, needs := findTask(g, task)
+		for _, i := range needs {
+			add(g.Nodes[i].Name)
+		}
+		upstream := sync.OnceValue(func() map[string]bool { return upstreamTasks(g, task) })
+		for _, ref := range byTask[task] {
+			if !seen[ref.Name] {
+				seen[ref.Name] = true
+				children = append(children, childRun{ref, run, node != nil && node.Matrix != nil || len(byTask[task]) > 1, upstream})
 			}
 		}
-		children = append(children, child)
 	}
 	for _, ref := range run.Status.ChildReferences {
-		add(ref)
+		add(ref.PipelineTaskName)
 	}
 	return children
+}
+
+// findTask returns a task's node, or nil, and the indexes of the nodes that it directly follows.
+func findTask(g *graph.Graph, task string) (node *graph.Node, needs []int) {
+	switch i, ok := g.Find(task); {
+	case !ok:
+		return nil, nil
+	case g.Nodes[i].Final:
+		return &g.Nodes[i], g.Order
+	default:
+		return &g.Nodes[i], g.Nodes[i].Needs
+	}
 }
 
 // A printOrder holds the children of one PipelineRun whose logs are still being printed.
@@ -97,13 +113,19 @@ func (o *printOrder) add(child childRun, hasCompleted func(childRun) bool) (upst
 	})
 	for _, other := range o.printing {
 		other.completed = other.completed || hasCompleted(other.childRun)
-		if other.completed || slices.Contains(child.after, other.Name) {
+		if other.completed || child.upstream()[other.PipelineTaskName] {
 			upstream = append(upstream, other.printed)
 		}
 	}
 	printed = make(chan struct{})
 	o.printing = append(o.printing, &printingChild{childRun: child, printed: printed})
 	return upstream, printed
+}
+
+func awaitAll(upstream []chan struct{}) {
+	for _, printed := range upstream {
+		<-printed
+	}
 }
 
 // completionCheck returns a function that reports whether a child has completed. The function reads
@@ -124,18 +146,4 @@ func (p *logPrinter) completionCheck(ctx context.Context, namespace string) func
 		}
 		return completed[child.Name]
 	}
-}
-
-// childLabel returns the log prefix of a child run: the name of its pipeline task, or the child's
-// own name if that task has a matrix. The other combinations of a matrix may not exist yet.
-func childLabel(run *crds.PipelineRun, name string, g *graph.Graph, child crds.ChildStatusReference) string {
-	i, ok := g.Find(child.PipelineTaskName)
-	matrix := ok && g.Nodes[i].Matrix != nil
-	for _, other := range run.Status.ChildReferences {
-		matrix = matrix || other.PipelineTaskName == child.PipelineTaskName && other.Name != child.Name
-	}
-	if matrix {
-		return strings.TrimPrefix(child.Name, name+"-")
-	}
-	return child.PipelineTaskName
 }

@@ -21,7 +21,7 @@ func (s *fakeCluster) setPipeline(spec *crds.PipelineSpec, status corev1.Conditi
 
 func newPipeline(spec *crds.PipelineSpec, status corev1.ConditionStatus, children ...string) *crds.PipelineRun {
 	pipeline := &crds.PipelineRun{}
-	pipeline.Status.PipelineSpec = spec
+	pipeline.Name, pipeline.Status.PipelineSpec = "build", spec
 	done(&pipeline.Status.Conditions, status, "Running", "")
 	for _, child := range children {
 		task, _, _ := strings.Cut(child, "-")

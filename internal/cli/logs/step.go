@@ -21,11 +21,16 @@ import (
 // PauseMessage starts the line that the entrypoint logs when a failed step pauses for millrace run --debug.
 const PauseMessage = "entrypoint: paused for debugging"
 
+// NotStartedMessage starts the line that the entrypoint logs in place of running a step.
+const NotStartedMessage = "entrypoint: not starting "
+
+var errPodGone = errors.New("is gone")
+
 // printAttempt prints the step logs of one attempt of a TaskRun, and continues after a log fails.
 // It returns the latest version of the TaskRun.
 func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName, run *crds.TaskRun, attempt int, label string) (*crds.TaskRun, error) {
 	if attempt > 0 {
-		p.writer.notef("Retrying TaskRun %s", key)
+		p.writer.notef("Retrying %s", p.title(crds.KindTaskRun, key))
 	}
 	for p.Follow && !run.IsDone() && run.Status.TaskSpec == nil {
 		var err error
@@ -38,25 +43,26 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 	defer sidecarStreams.Wait()
 	show := func(run *crds.TaskRun, c container) *crds.TaskRun {
 		run, err := p.printContainer(ctx, key, run, attempt, label, c)
-		p.recordFailure(ctx, err)
+		// The caller's summary says that a timeout or cancellation has deleted the log.
+		if !p.OmitFailures || !wasStopped(run) || !apierrors.IsBadRequest(err) && !errors.Is(err, errPodGone) {
+			p.recordFailure(ctx, err)
+		}
 		return run
 	}
-	if p.Follow && p.Sidecars {
+	steps, sidecars := p.selectedContainers(run)
+	if p.Follow {
 		snapshot := run // copy the pointer: the loop below reassigns run while the goroutines read it
-		for _, c := range sidecarContainers(snapshot) {
+		for _, c := range sidecars {
 			sidecarStreams.Go(func() { show(snapshot, c) })
 		}
+	} else {
+		steps = append(steps, sidecars...)
 	}
-	for _, c := range stepContainers(run) {
+	for _, c := range steps {
 		run = show(run, c)
 	}
-	if !p.Follow && p.Sidecars {
-		for _, c := range sidecarContainers(run) {
-			show(run, c)
-		}
-	}
 	// Without Follow, one task is printed at a time, so the counts are those of this attempt.
-	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt && !awaitsRetry(run)
+	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt && !awaitsRetry(run) && (len(p.Steps) == 0 || len(steps) > 0)
 	if !p.Follow && unfinished && p.writer.lines.Load() == linesBefore && p.failureCount() == failuresBefore && ctx.Err() == nil {
 		p.printNoOutput(crds.KindTaskRun, key, run.Succeeded())
 	}
@@ -76,6 +82,9 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	position, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
 	rechecking, complete, scheduling := false, false, schedulingWait{since: time.Now()}
 	write, closeLog := p.openStep(key.Name, label+c.logPrefix)
+	if p.OmitFailures {
+		write = withoutConsequences(write)
+	}
 	defer func() {
 		position.flushPartial(write)
 		closeLog(c.failed(run, attempt))
@@ -105,7 +114,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		case finalRead && (complete || c.neverStarted(run, attempt)):
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
-			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, fmt.Errorf("pod %s is gone", pod.Name))
+			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, fmt.Errorf("pod %s %w", pod.Name, errPodGone))
 		case apierrors.IsBadRequest(err) && finalRead && (position.hasOutput() || errors.Is(err, errLogRemoved)): // the kubelet has lost the log
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
@@ -120,6 +129,17 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		if err != nil {
 			return run, err
 		}
+	}
+}
+
+// withoutConsequences drops the entrypoint's line about a step that did not start because the task had already failed.
+func withoutConsequences(write func(text string) error) func(text string) error {
+	return func(text string) error {
+		if strings.HasPrefix(text, NotStartedMessage) &&
+			(strings.HasSuffix(text, "because a previous step failed") || strings.HasSuffix(text, "stopped while waiting: terminated")) {
+			return nil
+		}
+		return write(text)
 	}
 }
 
@@ -156,6 +176,12 @@ func (p *logPrinter) pollRun(ctx context.Context, key types.NamespacedName, run 
 		return run, err
 	}
 	return updated, nil
+}
+
+// wasStopped reports whether a timeout or cancellation has failed the run.
+func wasStopped(run *crds.TaskRun) bool {
+	reason := crds.TaskRunReason(run.Succeeded().Reason)
+	return reason == crds.TaskRunReasonTimedOut || reason == crds.TaskRunReasonCancelled
 }
 
 // awaitsRetry reports whether the TaskRun has failed an attempt and is waiting for the backoff before its retry.
@@ -198,17 +224,17 @@ func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 	return false
 }
 
-// stepContainers returns the run's step containers, or nil if the run has not started.
-func stepContainers(run *crds.TaskRun) (all []container) {
-	for i, step := range cmp.Or(run.Status.TaskSpec, &crds.TaskSpec{}).Steps {
+// stepContainers returns a task's step containers. spec is nil if its run has not started.
+func stepContainers(spec *crds.TaskSpec) (all []container) {
+	for i, step := range cmp.Or(spec, &crds.TaskSpec{}).Steps {
 		name := nameOrUnnamed(step.Name, i)
 		all = append(all, container{"step", name, containerName("step-", name)})
 	}
 	return all
 }
 
-func sidecarContainers(run *crds.TaskRun) (all []container) {
-	for i, sidecar := range cmp.Or(run.Status.TaskSpec, &crds.TaskSpec{}).Sidecars {
+func sidecarContainers(spec *crds.TaskSpec) (all []container) {
+	for i, sidecar := range cmp.Or(spec, &crds.TaskSpec{}).Sidecars {
 		name := containerName("sidecar-", nameOrUnnamed(sidecar.Name, i))
 		all = append(all, container{"container", name, name})
 	}

@@ -4,11 +4,13 @@ import (
 	"bufio"
 	"errors"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/cli/terminal"
 )
 
 // A StepLog receives the log of one attempt of a step. See Config.OpenStep.
@@ -22,7 +24,8 @@ type StepLog interface {
 // openStep returns the functions that write a step's lines and end its log.
 func (p *logPrinter) openStep(taskRun, label string) (write func(text string) error, closeLog func(failed bool)) {
 	if p.OpenStep == nil {
-		return func(text string) error { return p.writer.write(p.writer.prefix(label) + text + "\n") }, func(bool) {}
+		prefix := sync.OnceValue(func() string { return p.writer.prefix(label) }) // a step without output uses up no colour
+		return func(text string) error { return p.writer.write(prefix() + p.filtered(text) + "\n") }, func(bool) {}
 	}
 	log := p.OpenStep(taskRun, p.writer.prefix(label))
 	return func(text string) error {
@@ -30,6 +33,18 @@ func (p *logPrinter) openStep(taskRun, label string) (write func(text string) er
 		log.Line(text)
 		return nil
 	}, log.Close
+}
+
+// filtered returns a line as it is written to the output.
+func (p *logPrinter) filtered(line string) string {
+	if !p.Terminal {
+		return line
+	}
+	text := line
+	if p.Timestamps { // a carriage return must not drop the timestamp
+		_, text = splitTimestamp(line)
+	}
+	return line[:len(line)-len(text)] + terminal.StepOutput(text, p.Colour)
 }
 
 // failed reports whether c is the step at which an attempt failed.

@@ -20,7 +20,7 @@ func TestTasksSelectAWholeMatrixOrNestedPipeline(t *testing.T) {
 	s.setPipeline(nil, corev1.ConditionUnknown, "matrix-0", "matrix-1", "bad", "deleted", "nested")
 	s.pipelines["build"].Status.ChildReferences[4].Kind = crds.KindPipelineRun
 	s.pipelines["build-nested"] = newPipeline(nil, corev1.ConditionTrue, "inner")
-	wantLines(t, printed(t, s, Config{Tasks: []string{"matrix", "nested"}}), "[matrix-0 : s] done", "[matrix-1 : s] done", "[inner : s] done")
+	wantLines(t, printed(t, s, Config{Tasks: []string{"matrix", "nested"}}), "[matrix-0 : s] done", "[matrix-1 : s] done", "[nested/inner : s] done")
 	wantLines(t, printed(t, s, Config{Tasks: []string{"bad"}, Failed: true}), "[bad : bad] output", "-- TaskRun ci/build-bad has failed: StepFailed: m")
 	wantLines(t, printed(t, s, Config{Tasks: []string{"later"}}), "-- PipelineRun ci/build has no log for --task later: Running")
 }

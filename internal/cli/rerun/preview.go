@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -22,6 +23,7 @@ import (
 	"millrace/internal/base/pac"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/runinfo"
@@ -106,8 +108,30 @@ func (p *Preview) decide(ctx context.Context, client *cluster.Client, source *cr
 	}
 	if err == nil {
 		verdict, err = rerunplan.Verify(source, plan, facts)
+		plan.Steps = withFailedCombinations(plan.Steps, source, facts.Child)
 	}
 	return plan, verdict, err
+}
+
+// withFailedCombinations adds a step for each failed combination, after that of its task.
+func withFailedCombinations(steps []rerunplan.Step, source *crds.PipelineRun, get rerunplan.Getter) (all []rerunplan.Step) {
+	failed := map[string][]string{}
+	for _, ref := range source.Status.ChildReferences {
+		if child, err := get(ref.Kind, ref.Name); err == nil && child != nil && child.Status == corev1.ConditionFalse {
+			if values := runspec.Combination(source, child.Object); len(values) > 0 {
+				failed[ref.PipelineTaskName] = append(failed[ref.PipelineTaskName], runspec.CombinationName(ref.PipelineTaskName, values))
+			}
+		}
+	}
+	for _, step := range steps {
+		all = append(all, step)
+		for _, name := range failed[step.Task] {
+			if step.Action == rerunplan.Run || step.Action == rerunplan.Repeat {
+				all = append(all, rerunplan.Step{Task: name, Action: rerunplan.Run, Reason: "it did not succeed"})
+			}
+		}
+	}
+	return all
 }
 
 func (p *Preview) warnIfAlreadyRerun(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) {

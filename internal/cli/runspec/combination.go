@@ -1,20 +1,23 @@
 package runspec
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
-	"millrace/internal/base/collect"
+	"millrace/internal/engine/rerunplan"
 )
 
 // CombinationName returns the name that every command uses for a combination of a matrix, such as test[os=linux python=3.13].
 func CombinationName(task string, values map[string]string) string {
-	return task + "[" + strings.Join(pairsOf(values), " ") + "]"
+	return rerunplan.CombinationName(task, values, nil)
 }
 
-func pairsOf(values map[string]string) []string {
-	return collect.Map(slices.Sorted(maps.Keys(values)), func(name string) string { return name + "=" + values[name] })
+// pairsOf returns each param twice: with its whole value, and as the combination's name shows it.
+func pairsOf(values map[string]string) (pairs []string) {
+	for name, value := range values {
+		pairs = append(pairs, name+"="+value, name+"="+rerunplan.ShownValue(value))
+	}
+	return pairs
 }
 
 // A Selector is a value of --only, --skip or --task. It is a task's name, or the name of a combination, in which the user may leave out params.

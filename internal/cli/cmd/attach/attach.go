@@ -40,6 +40,7 @@ func New(streams command.Streams) *cobra.Command {
 			defer stop()
 			shell := debugshell.New(r.Client, streams)
 			follow := logs.Config{Kind: r.Kind, Follow: true, ExitStatus: true, Progress: shell.Share(streams.Err), Colour: streams.Colour()}
+			follow.Terminal = command.IsTerminal(streams.Out)
 			if err = logs.Print(ctx, shell.WatchLogs(logs.NewAPI(r.Client.API)), r.Key, follow, shell.Share(streams.Out)); err != nil && ctx.Err() != nil {
 				streams.Printf("\n%s", r.Client.Farewell(ctx, r.Run, "To cancel:\n  millrace cancel "+r.Client.Argument(r.Run)+"\n"))
 				return command.Interruption(ctx)

@@ -19,10 +19,18 @@ func New(streams command.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "describe RUN [flags]",
 		Short: "show why a run failed, is waiting or was slow",
-		Long: "millrace describe shows a run's tasks as a tree with states and a timeline. It splits each\n" +
-			"task's time into queueing, pod start and steps, and marks the critical path. It explains\n" +
-			"failures, waits and skips, and shows the CPU and memory that each step used. It needs only\n" +
-			"read access, and exits with 0 even if the run failed." + runarg.Help,
+		Long: "millrace describe shows a run's tasks as a tree with states and a timeline. " +
+			"It splits each task's time into queueing, pod start and steps, and marks the critical path. " +
+			"It explains failures, waits and skips, and shows the CPU and memory that each step used. " +
+			"It needs only read access, and exits with 0 even if the run failed.\n" + runarg.Help,
+		Example: `  # Show why the latest run failed
+  millrace describe --last
+
+  # Update the table until the run completes
+  millrace describe nightly --watch
+
+  # Print the summary for a script
+  millrace describe nightly -o json`,
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			if tail < 0 {

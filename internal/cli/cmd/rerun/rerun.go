@@ -4,12 +4,14 @@ package rerun
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/describe"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/rerun"
 	"millrace/internal/cli/runarg"
@@ -22,11 +24,15 @@ func New(streams command.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "rerun RUN [flags]",
 		Short: "run a PipelineRun again",
-		Long: "millrace rerun creates a copy of a PipelineRun and prints its NAMESPACE/NAME. With --failed,\n" +
-			"the copy reuses the resolved Pipeline, the PVCs and the results of succeeded tasks.\n" +
-			"It first lists on stderr what is reused and what runs, and why.\n" +
-			"It exits with 1 if the new run cannot start or, with -f, if it fails.\n" +
+		Long: "millrace rerun creates a copy of a PipelineRun and prints its NAMESPACE/NAME. " +
+			"With --failed, the copy reuses the resolved Pipeline, the PVCs and the results of succeeded tasks. " +
+			"It first lists on stderr what is reused and what runs, and why. It exits with 1 if the new run cannot start or, with -f, if it fails.\n\n" +
 			"RUN is NAME, NAMESPACE/NAME or pipelinerun/NAME. --last replaces it.",
+		Example: `  # Run the failed tasks of the latest run again, and follow the logs
+  millrace rerun --last --failed -f
+
+  # List what would be reused, and create nothing
+  millrace rerun nightly --failed --dry-run`,
 		ValidArgsFunction: runarg.CompleteKind(crds.KindPipelineRun),
 		RunE: func(c *cobra.Command, args []string) error {
 			if dryRun && follow {
@@ -56,10 +62,14 @@ func New(streams command.Streams) *cobra.Command {
 			streams.Warn(rerun.ShareInputs(c.Context(), client, source, created)...)
 			streams.Warn(preview.Confirm(c.Context(), client, key)...)
 			if !follow {
+				notice := time.AfterFunc(logs.ShortWait, func() { streams.Printf("-- PipelineRun %s is waiting for a controller to start it\n", key) })
+				defer notice.Stop()
 				return rerun.Check(c.Context(), client, key)
 			}
 			defer preview.Remind(streams.Err)
 			cfg := logs.Config{Kind: crds.KindPipelineRun, Follow: true, ExitStatus: true, Colour: streams.Colour(), Progress: streams.Err}
+			cfg.Terminal = command.IsTerminal(streams.Out)
+			cfg.Waits = describe.Waits(client.API, describe.Target{Kind: cfg.Kind, Namespace: key.Namespace, Name: key.Name})
 			return logs.Print(c.Context(), logs.NewAPI(client.API), key, cfg, streams.Out)
 		},
 	}

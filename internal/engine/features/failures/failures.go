@@ -25,6 +25,7 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
+	"millrace/internal/engine/rerunplan"
 )
 
 // These constants keep the text small enough for a notification.
@@ -143,15 +144,5 @@ func labelOf(parent *crds.PipelineRun, child metav1.Object, params crds.Params) 
 	if i < 0 {
 		return task
 	}
-	varied := slices.Clone(tasks[i].Matrix.Params)
-	for _, include := range tasks[i].Matrix.Include {
-		varied = append(varied, include.Params...)
-	}
-	var values []string
-	for _, param := range params {
-		if slices.ContainsFunc(varied, func(p crds.Param) bool { return p.Name == param.Name }) {
-			values = append(values, fmt.Sprintf("%s=%.40s", param.Name, secrets.Hide(param.Value.StringVal)))
-		}
-	}
-	return task + "[" + strings.Join(values, ",") + "]"
+	return rerunplan.CombinationName(task, rerunplan.MatrixValues(tasks[i].Matrix, params), secrets)
 }

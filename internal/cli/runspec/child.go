@@ -1,0 +1,62 @@
+package runspec
+
+import (
+	"cmp"
+	"regexp"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/crds"
+	"millrace/internal/base/secretmarks"
+	"millrace/internal/engine/rerunplan"
+)
+
+// ChildName returns the name that every command uses for a child run of parent: its pipeline task, or its combination if that task has a matrix.
+// Secrets are hidden. If parent is nested, the caller puts the name of parent and a slash in front.
+func ChildName(parent *crds.PipelineRun, child metav1.Object) string {
+	task := cmp.Or(child.GetLabels()[crds.LabelPipelineTask], child.GetName())
+	if values := Combination(parent, child); len(values) > 0 {
+		return CombinationName(task, values)
+	}
+	return task
+}
+
+// Combination returns the matrix params of a child run of parent, with secrets hidden. It is empty if the child's task has no matrix.
+func Combination(parent *crds.PipelineRun, child metav1.Object) map[string]string {
+	var params crds.Params
+	switch child := child.(type) {
+	case *crds.TaskRun:
+		params = child.Spec.Params
+	case *crds.PipelineRun:
+		params = child.Spec.Params
+	case *crds.CustomRun:
+		params = child.Spec.Params
+	}
+	name := child.GetLabels()[crds.LabelPipelineTask]
+	for _, task := range Tasks(cmp.Or(parent.Status.PipelineSpec, parent.Spec.PipelineSpec, &crds.PipelineSpec{})) {
+		if task.Name != name {
+			continue
+		}
+		values, secrets := rerunplan.MatrixValues(task.Matrix, params), secretmarks.Parse(child.GetAnnotations()[crds.AnnotationSecretMarks])
+		for param, value := range values {
+			values[param] = secrets.Hide(value)
+		}
+		return values
+	}
+	return nil
+}
+
+// startFailure matches the messages of Millrace and Tekton about a container that cannot start. The reason is not enough, because
+// "onError: continue" overwrites it.
+var startFailure = regexp.MustCompile(`^(?:the (?:step "([^"]*)"|[a-z ]+ "[^"]*") in TaskRun "[^"]*" failed to (?:pull|start)` +
+	`|Failed to create pod due to config error(?:: step "([^"]*)")?)`)
+
+// StartFailure reports whether a TaskRun failed because a container could not start, and returns the step if the message names one.
+// The states of the steps are then misleading: the controller stops all steps, so the first one seems to have failed.
+func StartFailure(message string) (step string, ok bool) {
+	match := startFailure.FindStringSubmatch(message)
+	if match == nil {
+		return "", false
+	}
+	return match[1] + match[2], true
+}
