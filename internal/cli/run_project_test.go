@@ -75,7 +75,7 @@ func TestRunFindsTheDefinitions(t *testing.T) {
 	for _, file := range []string{"ci/p.yaml", "tekton/p.yaml", ".tekton/p.yaml"} {
 		p.write(file, cloningPipeline("p"))
 		report, _, _ := strings.Cut(p.dryRun(0), "apiVersion")
-		require.Equal(t, report, `Running Pipeline "p" from ../../`+file+` on your files (-w source=../..), leaving out task "fetch"`+"\n")
+		require.Equal(t, report, `Running Pipeline "p" from ../../`+file+` on your files (-w source=../..,git=true), leaving out task "fetch"`+"\n")
 	}
 	p.write(".tekton/task.yaml", "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec: [")
 	require.Contains(t, p.dryRun(0), "task.yaml:4:", "warning: invalid YAML")

@@ -154,10 +154,10 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 			v.warn("the run used the cluster's %s instead of %s: %v", name, d.file, err)
 		}
 	}
+	family := familyOf(runs)
 	for _, run := range runs { // an edit may be in any step of the definition, even one that mounts no files
 		if d.changed && (d.latest.Kind != crds.KindTask || run.GetLabels()[crds.LabelTask] == d.latest.Name) {
-			v.warnings = append(v.warnings, ignoredFailures(run, runs[len(runs)-1])...)
-			v.facts = append(v.facts, skippedSteps(run)...)
+			v.add(family.unfinished(run))
 		}
 	}
 	return v

@@ -21,7 +21,7 @@ func (e *execution) awaitEngine(ctx context.Context) error {
 	if e.run.GetLabels()[crds.LabelEngine] != "" || e.admittedByMillrace(ctx) {
 		return nil
 	}
-	start := time.Now()
+	start, explained := time.Now(), false
 	return cluster.Poll(ctx, e.client, runspec.Kind(e.run), e.run.GetName(), func(state *cluster.RunState) (bool, error) {
 		switch {
 		case state.Labels[crds.LabelEngine] != "":
@@ -29,6 +29,10 @@ func (e *execution) awaitEngine(ctx context.Context) error {
 			e.run.SetAnnotations(state.Annotations) // these now include the cluster's default OCI repository for workspace files
 			return true, nil
 		case len(state.Status.Conditions) == 0 && time.Since(start) < cluster.FirstStatusTimeout:
+			if !explained && time.Since(start) > 5*time.Second {
+				explained = true
+				e.helpers.Printf("-- Waiting for a controller to take the run\n")
+			}
 			return false, nil
 		default:
 			return false, fmt.Errorf("the cluster's controller does not support -w ./DIR, --out and --debug; if it is Tekton, use a namespace "+

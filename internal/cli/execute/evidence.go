@@ -43,22 +43,23 @@ func (r report) file() string {
 // gatherEvidence reads runs, which ends with the top-level run.
 func gatherEvidence(runs []runspec.Run) (found evidence) {
 	var tasks []*crds.TaskRun
+	family := familyOf(runs)
 	for _, run := range runs {
 		switch run := run.(type) {
 		case *crds.TaskRun:
 			tasks = append(tasks, run)
 		case *crds.PipelineRun:
 			for _, t := range run.Status.SkippedTasks {
-				found.skipped = append(found.skipped, t.Name)
+				found.skipped = append(found.skipped, family.prefix(run)+t.Name)
 			}
 		}
 		if len(runspec.Bindings(run)) > 0 {
-			found.warnings, found.facts = append(found.warnings, ignoredFailures(run, runs[len(runs)-1])...), append(found.facts, skippedSteps(run)...)
+			found.add(family.unfinished(run))
 		}
 	}
 	slices.SortStableFunc(tasks, func(a, b *crds.TaskRun) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	for _, task := range tasks {
-		name, reports := taskName(task), edits.ParseReports(task.Status.Annotations[crds.StatusEdits])
+		name, reports := family.name(task), edits.ParseReports(task.Status.Annotations[crds.StatusEdits])
 		for _, r := range reports {
 			found.reports = append(found.reports, report{r, name, task.Labels[crds.LabelMemberOf] == "finally"})
 		}
@@ -114,7 +115,7 @@ func (found evidence) judge(local localChanges, cloned, allowClone bool) verdict
 }
 
 // lastLine names the tasks whose steps all started with the user's files, the other tasks that ran, and the skipped ones.
-// It returns "" if no step has reported.
+// A matrix counts as one task. It returns "" if no step has reported.
 func (found evidence) lastLine(subject string) string {
 	if len(found.reports) == 0 {
 		return ""
@@ -124,14 +125,14 @@ func (found evidence) lastLine(subject string) string {
 		reported[r.task], altered[r.task] = true, altered[r.task] || r.When == edits.Before || r.State == edits.Reverted
 	}
 	var seen, later, unseen []string
-	for _, task := range found.ran {
+	for _, name := range found.ran {
 		group := &seen
-		if altered[task] {
+		if altered[name] {
 			group = &later
-		} else if !reported[task] {
+		} else if !reported[name] {
 			group = &unseen
 		}
-		if !slices.Contains(*group, task) {
+		if task := runspec.Selector(name).Task(); !slices.Contains(*group, task) {
 			*group = append(*group, task)
 		}
 	}
@@ -150,34 +151,54 @@ func (found evidence) lastLine(subject string) string {
 	return line
 }
 
-// ignoredFailures returns a warning for a task, or each of its steps, that failed although the top-level run succeeded.
-func ignoredFailures(run, top runspec.Run) (warnings []string) {
+// A family knows the parent of each run.
+type family struct {
+	top       runspec.Run
+	pipelines map[string]*crds.PipelineRun
+}
+
+// familyOf reads runs, which ends with the top-level run.
+func familyOf(runs []runspec.Run) family {
+	f := family{runs[len(runs)-1], map[string]*crds.PipelineRun{}}
+	for _, run := range runs {
+		if run, ok := run.(*crds.PipelineRun); ok && run.Name != "" {
+			f.pipelines[run.Name] = run
+		}
+	}
+	return f
+}
+
+// name returns the name that the logs and the summary use for a run.
+func (f family) name(run runspec.Run) string {
+	labels := run.GetLabels()
+	if parent := f.pipelines[labels[crds.LabelPipelineRun]]; parent != nil && parent != run {
+		return f.prefix(parent) + runspec.ChildName(parent, run)
+	}
+	return cmp.Or(labels[crds.LabelPipelineTask], labels[crds.LabelTask], run.GetName())
+}
+
+// prefix returns what precedes the names of a pipeline's tasks.
+func (f family) prefix(pipeline *crds.PipelineRun) string {
+	if pipeline == f.top {
+		return ""
+	}
+	return f.name(pipeline) + "/"
+}
+
+// unfinished names a task, or each of its steps, that did not run to its end. A failure needs no warning if the top-level run failed too.
+func (f family) unfinished(run runspec.Run) (v verdict) {
 	const ignored = "%s %q failed without failing the run, so it may not have tested your files"
 	switch task, ok := run.(*crds.TaskRun); {
-	case run.Succeeded().Status == corev1.ConditionFalse && top.Succeeded().Status == corev1.ConditionTrue:
-		return []string{fmt.Sprintf(ignored, "task", taskName(run))}
+	case run.Succeeded().Status == corev1.ConditionFalse && f.top.Succeeded().Status == corev1.ConditionTrue:
+		v.warn(ignored, "task", f.name(run))
 	case ok && !task.IsFailed():
 		for _, step := range task.Status.Steps {
 			if step.IsFailureIgnored() {
-				warnings = append(warnings, fmt.Sprintf(ignored, "step", taskName(run)+"/"+step.Name))
+				v.warn(ignored, "step", f.name(run)+"/"+step.Name)
+			} else if step.TerminationReason == "Skipped" { // the summary shows only skipped tasks
+				v.facts = append(v.facts, fmt.Sprintf("Step %q was skipped", f.name(run)+"/"+step.Name))
 			}
 		}
 	}
-	return warnings
-}
-
-// skippedSteps returns a line for each step that a succeeded task has skipped, which the summary does not show.
-func skippedSteps(run runspec.Run) (lines []string) {
-	if task, ok := run.(*crds.TaskRun); ok && !task.IsFailed() {
-		for _, step := range task.Status.Steps {
-			if step.TerminationReason == "Skipped" {
-				lines = append(lines, fmt.Sprintf("Step %q was skipped", taskName(run)+"/"+step.Name))
-			}
-		}
-	}
-	return lines
-}
-
-func taskName(run runspec.Run) string {
-	return cmp.Or(run.GetLabels()[crds.LabelPipelineTask], run.GetLabels()[crds.LabelTask], run.GetName())
+	return v
 }

@@ -141,7 +141,7 @@ func (e *embedder) checkPlaceholders() (err error) {
 	for _, name := range missing {
 		advice := placeholderAdvice(name)
 		if s := e.plan.args.substitution; s != nil && s.facts.commit == "" && name == "revision" && e.Definitions.PipelinesAsCode {
-			advice = "the repository has no commit, so commit once, or " + advice
+			advice = "your files are in no git repository, so run git init, or " + advice
 		}
 		err = errors.Join(err, fmt.Errorf("the placeholder {{ %s }} has no value; %s", name, advice))
 	}

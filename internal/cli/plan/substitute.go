@@ -94,7 +94,7 @@ func (f commitFacts) result(name string) string {
 // explainMissing returns the error for a result of a clone that has no value. source says where the result would have come from.
 func (f commitFacts) explainMissing(result, source, flag string) error {
 	if complete := (commitFacts{"-", "-", "-", "-"}); f.commit == "" && complete.result(result) != "" {
-		return fmt.Errorf("the run needs %s, but the repository has no commit; commit once, or pass --result %[1]s=VALUE", flag)
+		return fmt.Errorf("the run needs %s, but your files are in no git repository; run git init, or pass --result %[1]s=VALUE", flag)
 	}
 	return fmt.Errorf("the run needs %s that is left out; pass --result %s=VALUE", source, flag)
 }
