@@ -17,6 +17,7 @@ import (
 	"millrace/internal/cli/cmd/caches"
 	"millrace/internal/cli/cmd/cancel"
 	"millrace/internal/cli/cmd/config"
+	"millrace/internal/cli/cmd/deleteruns"
 	"millrace/internal/cli/cmd/describe"
 	"millrace/internal/cli/cmd/download"
 	"millrace/internal/cli/cmd/lint"
@@ -51,6 +52,7 @@ func (a App) rootCommand(streams command.Streams) *cobra.Command {
 		caches.New(streams),
 		cancel.New(streams),
 		config.New(streams),
+		deleteruns.New(streams),
 		describe.New(streams),
 		download.New(streams),
 		lint.New(streams),
@@ -71,10 +73,12 @@ func (a App) rootCommand(streams command.Streams) *cobra.Command {
 		switch c.Name() {
 		case "help":
 			c.Short, c.Long = "show help for a command", ""
+			c.Example = "  millrace help run\n  millrace help " + controllerTopic
 			c.Run, c.RunE = nil, runHelp
 		case "completion":
 			c.Use, c.DisableFlagsInUseLine = "completion SHELL", true
 			c.Short, c.Long = "print a shell completion script", ""
+			c.Example = "  source <(millrace completion bash)"
 		}
 	}
 	runarg.RegisterFlagCompletions(root)
@@ -108,6 +112,8 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 	}
 	switch {
 	case err == nil, errors.Is(err, command.ErrReported), errors.As(err, new(command.InterruptedError)):
+	case errors.As(err, new(command.UsageError)) && executed == root && (len(args) == 0 || strings.HasPrefix(args[0], "-")):
+		streams.Printf("millrace: %v (see millrace help %s)\n", err, controllerTopic)
 	case errors.As(err, new(command.UsageError)):
 		streams.Printf("millrace: %v (see %s --help)\n", err, executed.CommandPath())
 	default:

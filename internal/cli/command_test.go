@@ -6,7 +6,6 @@ import (
 	"os"
 	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 
@@ -39,6 +38,8 @@ func TestHelpListsEveryCommandAndFlag(t *testing.T) {
 		t.Errorf("exit code %d and stderr %q, want 0 and nothing", code, errOut)
 	}
 	golden.Compare(t, "testdata/help.txt", out)
+	_, controller, _ := runCLI(t, nil, "help", controllerTopic)
+	golden.Compare(t, "testdata/help-controller.txt", controller)
 	if _, again, _ := runCLI(t, nil, "help"); again != out {
 		t.Errorf("millrace help differs from --help:\n%s", again)
 	}
@@ -48,7 +49,10 @@ func TestHelpShowsShorthandFlags(t *testing.T) {
 	short := 0
 	root := App{}.rootCommand(command.Streams{})
 	for _, c := range append(root.Commands(), root) {
-		args := slices.Concat(strings.Fields(c.CommandPath())[1:], []string{"--help"})
+		args := []string{c.Name(), "--help"}
+		if c == root {
+			args = []string{"help", controllerTopic}
+		}
 		_, out, _ := runCLI(t, nil, args...)
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			want := "\n  --" + f.Name
@@ -260,7 +264,7 @@ var must = require.NoError
 
 func TestBareCommandOutsideAPodListsTheCommands(t *testing.T) {
 	code, out, errOut := runCLI(t, nil)
-	if code != exitUsage || !strings.HasPrefix(out, "usage: millrace COMMAND [flags]\n\n  attach ") || !strings.Contains(errOut, "--entrypoint-image") {
+	if code != exitUsage || !strings.Contains(out, "usage: millrace COMMAND [flags]\n  attach ") || !strings.Contains(errOut, "--entrypoint-image") {
 		t.Errorf("exit code %d, stdout %q, stderr %q", code, out, errOut)
 	}
 }

@@ -23,7 +23,10 @@ func (a App) controllerCommand(streams command.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "millrace [flags]",
 		Short: "millrace serves Tekton's API (tekton.dev/v1) on a Kubernetes cluster.",
-		Args:  suggestCommand,
+		Example: "  millrace run              # test your working tree in the cluster\n" +
+			"  millrace list             # show the latest runs\n" +
+			"  millrace describe --last  # show why the newest run failed",
+		Args: suggestCommand,
 
 		SuggestionsMinimumDistance: 2,
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -24,7 +24,7 @@ func TestCommandsAcceptTheHabitsOfKubectl(t *testing.T) {
 		"lsit -n team":                  "did you mean lint or list?",
 		"logs -L":                       "[s] hello\n",
 		"list -o json":                  `"name": "a"`,
-		"list -A -o yaml":               "    namespace: team\n",
+		"list -A -o yaml":               "\n  namespace: team\n",
 		"describe --last -o yaml":       "\nstate: failed\n",
 		"logs a --tail 5":               "0 [s] hello\n",
 		"logs a --timestamps":           "0 [s] 2026-01-02T03:04:05.000000006Z hello\n",
@@ -52,15 +52,15 @@ func TestListWatchPrintsOnlyTheRunsThatChange(t *testing.T) {
 	defer cancel()
 	var rows []string
 	out := writerFunc(func(text []byte) {
-		if rows = append(rows, strings.Fields(string(text))...); strings.Contains(string(text), "taskrun/a") && len(rows) < 12 {
+		if rows = append(rows, strings.Fields(string(text))...); strings.Contains(string(text), "taskrun/a") && len(rows) < 18 {
 			server.Apply("taskruns/team/b", `status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}`)
 		} else if strings.Contains(string(text), "Running") {
 			cancel()
 		}
 	})
 	App{}.Execute(ctx, []string{"list", "-w", "--kubeconfig", kubeconfig}, func(string) string { return "" }, out, io.Discard)
-	require.Equal(t, []string{rows[0], rows[4], rows[8], rows[12], rows[13], fmt.Sprint(len(rows))},
-		[]string{"RUN", "taskrun/b", "taskrun/a", "taskrun/b", "Running", "16"})
+	require.Equal(t, []string{rows[0], rows[6], rows[12], rows[18], rows[19], fmt.Sprint(len(rows))},
+		[]string{"RUN", "taskrun/b", "taskrun/a", "taskrun/b", "Running", "24"})
 }
 
 type writerFunc func([]byte)

@@ -55,3 +55,11 @@ taskRunSpecs:
 	code, _, errOut := runCLI(t, nil, "resources", "typo")
 	require.Contains(t, fmt.Sprint(code, errOut), "1", "no top-level pipeline named typo")
 }
+
+func TestResourcesListsTheTaskRunsOnce(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	storeRuns(server, 110) // too many for one label selector
+	code, out, errOut := runCLI(t, nil, "resources", "ci", "--kubeconfig", kubeconfig)
+	require.Contains(t, fmt.Sprint(code, errOut, out), "0STEP", "d : s (110)")
+	require.Equal(t, len(server.TakeRequests()), 4) // the PipelineRuns, two pages of TaskRuns, and the latest PipelineRun
+}

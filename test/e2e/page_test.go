@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"os/exec"
@@ -158,7 +159,7 @@ func (s pageShell) compare(session string) {
 		}
 		start, term := time.Now(), startInTerminal(s.t, s.command(command))
 		for _, line := range typedLine.FindAllStringSubmatch(want, -1) {
-			term.answer(line[1], line[2])
+			term.answer(strings.ReplaceAll(line[1], "namespace default", "namespace "+cmp.Or(s.namespace, "default")), line[2])
 		}
 		code, got := term.exit()
 		if s.namespace != "" {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
+	_ "k8s.io/client-go/plugin/pkg/client/auth" // as in kubectl: supports auth-provider oidc, and explains what replaced gcp and azure
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 

@@ -27,6 +27,7 @@ type Summary struct {
 	StartTime time.Time `json:"startTime,omitzero"`
 	Done      bool      `json:"done"`
 	*Task               // the run itself, which is the root of the tree
+	Overview
 
 	// CriticalPath lists the paths of the tasks that determined the run's duration, in order.
 	CriticalPath []string `json:"criticalPath,omitempty"`
@@ -201,7 +202,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 		}
 	}
 	s.Namespace, s.Name, s.UID, s.Done = run.GetNamespace(), run.GetName(), string(run.GetUID()), s.State.done()
-	s.startDelay = startDelay(run)
+	s.Overview, s.startDelay = overviewOf(run, s.Task), startDelay(run)
 	if s.secrets = b.secrets; len(s.secrets) > 0 {
 		s.hideSecrets(s.secrets)
 	}

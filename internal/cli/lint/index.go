@@ -11,7 +11,7 @@ import (
 // An objectIndex finds the definition that a name refers to. It is not safe for concurrent use.
 type objectIndex struct {
 	kinds   map[string]bool
-	byName  map[nameKey][]*Object
+	byTree  map[treeKey][]*Object
 	byPlace map[placeKey][]*Object
 	matches map[placeKey]match // results of find, by the referrer's place
 
@@ -19,6 +19,17 @@ type objectIndex struct {
 }
 
 type nameKey struct{ kind, name string }
+
+// A treeKey selects the objects of one name in a directory and its subdirectories.
+type treeKey struct {
+	nameKey
+
+	directory string // "" selects all files
+}
+
+func treeOf(name nameKey, f *file, depth int) treeKey {
+	return treeKey{name, strings.Join(f.directories[:depth], "/")}
+}
 
 type placeKey struct {
 	nameKey
@@ -36,11 +47,15 @@ type match struct {
 }
 
 func newObjectIndex(objects []*Object) *objectIndex {
-	x := &objectIndex{map[string]bool{}, map[nameKey][]*Object{}, map[placeKey][]*Object{}, map[placeKey]match{}, map[nameKey]*Object{}}
+	x := &objectIndex{map[string]bool{}, map[treeKey][]*Object{}, map[placeKey][]*Object{}, map[placeKey]match{}, map[nameKey]*Object{}}
 	for _, o := range objects {
 		name := nameKey{o.Kind, o.Name}
 		place := placeKey{name, o.document.file, o.Namespace}
-		x.kinds[o.Kind], x.byName[name], x.byPlace[place] = true, append(x.byName[name], o), append(x.byPlace[place], o)
+		x.kinds[o.Kind], x.byPlace[place] = true, append(x.byPlace[place], o)
+		for depth := range len(o.document.file.directories) + 1 {
+			tree := treeOf(name, o.document.file, depth)
+			x.byTree[tree] = append(x.byTree[tree], o)
+		}
 		if rank, other := o.document.file.overrideRank, x.overrides[name]; rank > 0 && (other == nil || rank < other.document.file.overrideRank) {
 			x.overrides[name] = o
 		}
@@ -57,7 +72,7 @@ func (x *objectIndex) find(referrer *Object, kind, name string) match {
 	if override := x.overrides[place.nameKey]; override != nil {
 		m.nearest = []*Object{override}
 	} else if m.nearest = x.byPlace[place]; len(m.nearest) == 0 {
-		m.nearest = nearest(referrer, x.byName[place.nameKey])
+		m.nearest = nearest(referrer, x.candidates(referrer, place.nameKey))
 	}
 	if len(m.nearest) > 0 {
 		m.nearest = collapseCopies(m.nearest)
@@ -65,6 +80,18 @@ func (x *objectIndex) find(referrer *Object, kind, name string) match {
 	}
 	x.matches[place] = m
 	return m
+}
+
+// candidates returns the definitions in the smallest directory tree around referrer that has one in referrer's namespace, or else all.
+// No definition outside that tree is nearer, so a lookup need not visit every directory that uses the same name.
+func (x *objectIndex) candidates(referrer *Object, name nameKey) []*Object {
+	from := referrer.document.file
+	for depth := len(from.directories); ; depth-- {
+		found := x.byTree[treeOf(name, from, depth)]
+		if depth == 0 || slices.ContainsFunc(found, func(o *Object) bool { return o.Namespace == referrer.Namespace }) {
+			return found
+		}
+	}
 }
 
 // nearest returns the candidates that are closest to referrer. An object without a namespace matches

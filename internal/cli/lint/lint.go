@@ -82,7 +82,7 @@ func (in *Inputs) Rivals(o *Object) []*Object {
 	if o.document.file.disabled[ruleAmbiguousDefinition] {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(in.index.byName[nameKey{o.Kind, o.Name}]), func(other *Object) bool {
+	return slices.DeleteFunc(slices.Clone(in.index.byTree[treeKey{nameKey: nameKey{o.Kind, o.Name}}]), func(other *Object) bool {
 		return other.digest == o.digest || other.Namespace != o.Namespace && other.Namespace != "" && o.Namespace != ""
 	})
 }

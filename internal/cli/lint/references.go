@@ -178,6 +178,7 @@ func (r referenceChecker) checkPipelineTask(t *crds.PipelineTask, optionalWorksp
 		pipeline.checkParams(t.Params, t.Matrix, at)
 		pipeline.checkRequiredWorkspaces(bound, at)
 	}
+	r.checkClusterTask(t.TaskRef, at)
 	task := r.findTask(t.TaskRef, at)
 	if task == nil {
 		return nil
@@ -193,6 +194,15 @@ func (r referenceChecker) checkPipelineTask(t *crds.PipelineTask, optionalWorksp
 		task.checkWorkspaceBinding(w.Name, optionalWorkspaces[w.Workspace], at.Child("workspaces").Index(i))
 	}
 	return task
+}
+
+// checkClusterTask reports a pipeline task's reference to a ClusterTask that has Tekton's apiVersion.
+// Admission accepts it as a custom task, but no controller would run it.
+func (r referenceChecker) checkClusterTask(ref *crds.TaskRef, at *field.Path) {
+	if ref != nil && ref.Kind == "ClusterTask" && ref.APIVersion != "" && crds.IsGroup(ref.APIVersion) {
+		r.referrer.report(ruleDeprecated, Error, at.Child("taskRef", "apiVersion").String(),
+			"ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
+	}
 }
 
 // checkResults checks that each task result that value refers to is declared by its Task.

@@ -216,8 +216,8 @@ func (e *embedder) dropPipelineSteps(t *crds.PipelineTask, spec *crds.TaskSpec, 
 
 // replaceClusterTask makes a reference to a ClusterTask refer to the Task of that name. Tekton has removed ClusterTasks, but many repositories use them.
 func (s *substitution) replaceClusterTask(ref *crds.TaskRef) {
-	if s != nil && ref.Kind == "ClusterTask" {
-		ref.Kind = ""
+	if s != nil && ref.Kind == "ClusterTask" && crds.IsGroup(ref.APIVersion) {
+		ref.Kind, ref.APIVersion = "", ""
 		appendOnce(&s.clusterTasks, ref.Name)
 	}
 }

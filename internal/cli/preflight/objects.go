@@ -107,11 +107,12 @@ func (c *checker) isUnfinishedMillraceRun(object *unstructured.Unstructured) boo
 // checkObjects visits PipelineRuns before TaskRuns.
 func (c *checker) listUnfinishedRun(run *unstructured.Unstructured, hasCustomManager bool) {
 	if owner := metav1.GetControllerOf(run); owner != nil && owner.Kind == crds.KindPipelineRun &&
-		slices.Contains(c.report.UnfinishedRuns, owner.Kind+" "+run.GetNamespace()+"/"+owner.Name) {
+		c.unfinishedRuns[owner.Kind+" "+run.GetNamespace()+"/"+owner.Name] {
 		return
 	}
 	if status, _, _ := unstructured.NestedString(run.Object, "spec", "status"); status != run.GetKind()+"Pending" { // Tekton can start a pending run
 		c.report.UnfinishedRuns = append(c.report.UnfinishedRuns, nameOf(run))
+		c.unfinishedRuns[nameOf(run)] = true
 	}
 	if hasCustomManager {
 		c.report.add(impact{warns: step3}, nameOf(run), "the overlays of step 3 ignore a run with a custom spec.managedBy",

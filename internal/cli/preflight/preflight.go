@@ -34,6 +34,7 @@ type checker struct {
 	gitResolverConfig map[string]string
 	nativeSidecars    bool
 	credentialHelpers map[string]string // by registry
+	unfinishedRuns    map[string]bool   // an index of report.UnfinishedRuns
 
 	tekton, tektonEvents, tektonWebhook, millrace *workload // nil if not installed
 	withoutTektonConfig                           bool      // Tekton's operator is configured by a TektonPipeline object, not a TektonConfig
@@ -43,7 +44,7 @@ type checker struct {
 // Check inspects a cluster. It returns an error if the API server is unreachable.
 // Anything else that it cannot read is a blocker in the report.
 func Check(ctx context.Context, api rest.Interface, options Options) (*Report, error) {
-	c := &checker{Options: options, client: api, report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
+	c := &checker{Options: options, client: api, unfinishedRuns: map[string]bool{}, report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
 	if err := c.checkVersion(ctx); err != nil {
 		return nil, fmt.Errorf("read the Kubernetes version: %w", err)
 	}

@@ -52,6 +52,13 @@ type Report struct {
 	UnfinishedRuns  []string `json:"unfinishedRuns,omitempty"`  // Millrace's unfinished runs; set only in migration steps 1 and 2
 
 	current, target step // Print shows the commands that take the cluster from the current step to the target step
+
+	byKey map[findingKey]*Finding // an index of Findings, valid until judge is called
+}
+
+type findingKey struct {
+	impact  impact
+	problem string
 }
 
 // addFinding adds a problem that matters equally in every step.
@@ -66,11 +73,15 @@ func (r *Report) addFinding(severity Severity, object, problem, fix string) {
 func (r *Report) add(in impact, object, problem, fix string) {
 	namespace := in.trialNamespace
 	in.trialNamespace = ""
-	i := slices.IndexFunc(r.Findings, func(f *Finding) bool { return f.impact == in && f.Problem == problem })
-	if i < 0 {
-		i, r.Findings = len(r.Findings), append(r.Findings, &Finding{Problem: problem, Fix: fix, impact: in})
+	if r.byKey == nil {
+		r.byKey = map[findingKey]*Finding{}
 	}
-	f := r.Findings[i]
+	key := findingKey{in, problem}
+	f := r.byKey[key]
+	if f == nil {
+		f = &Finding{Problem: problem, Fix: fix, impact: in}
+		r.byKey[key], r.Findings = f, append(r.Findings, f)
+	}
 	f.Objects = append(f.Objects, object)
 	if namespace != "" {
 		f.BlocksTrialIn = append(f.BlocksTrialIn, namespace)

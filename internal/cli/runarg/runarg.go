@@ -49,6 +49,9 @@ func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVarP(&f.last, "last", "L", false, "select the newest run in the namespace that is not part of a PipelineRun")
 }
 
+// Last reports whether --last is set.
+func (f *Flags) Last() bool { return f.last }
+
 // UseProjectCluster makes a command look where millrace run creates the project's runs, unless -n or arg, the argument RUN, has a namespace.
 // The commands that the CLI suggests always have one, so they also work for a run that was started with -f.
 func (f *Flags) UseProjectCluster(ctx context.Context, streams command.Streams, arg string, needsNamespace bool) {

@@ -22,6 +22,7 @@ func New(streams command.Streams) *cobra.Command {
 		Long: "millrace attach continues a millrace run --debug that was killed or lost its connection. It\n" +
 			"follows the logs, opens a shell in each step that is or becomes paused, and exits with 1 unless\n" +
 			"the run succeeds. Ctrl-C outside the shell leaves the run as it is." + runarg.Help,
+		Example:           "  millrace attach --last\n  millrace attach taskrun/test-x7k2p",
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := target.Get(c.Context(), streams, args)

@@ -37,6 +37,7 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "list or clear a namespace's build caches",
 		Long: "millrace cache list shows what tasks with the annotation millrace.dev/cache can restore.\n" +
 			"millrace cache clear makes the named caches start empty, for every branch and pull request. A tool's name stands for all of its caches.",
+		Example:   "  millrace cache list\n  millrace cache clear go",
 		ValidArgs: []string{"list", "clear"},
 		RunE: func(c *cobra.Command, args []string) error {
 			if !slices.Equal(args, []string{"list"}) && (len(args) < 2 || args[0] != "clear" || all) {

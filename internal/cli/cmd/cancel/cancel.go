@@ -21,6 +21,7 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "cancel a run",
 		Long: "millrace cancel stops a run's tasks, and starts no more of them. It does not wait for the pods\n" +
 			"to stop. A run that has already completed is left unchanged, which is not an error." + runarg.Help,
+		Example:           "  millrace cancel --last\n  millrace cancel ci-x7k2p --finally",
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := target.Get(c.Context(), streams, args)

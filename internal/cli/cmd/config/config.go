@@ -33,7 +33,8 @@ func New(streams command.Streams) *cobra.Command {
 		Long: "millrace config prints the effective value and the source of every setting, given these flags,\n" +
 			"environment variables and config file. If a cluster is reachable, it also prints the settings\n" +
 			"in the ConfigMaps and marks those that have no effect.",
-		Args: cobra.NoArgs,
+		Example: "  millrace config\n  millrace config --config millrace.yaml -o yaml",
+		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, origins, err := config.Read(c.Flags(), streams.Getenv)
 			if err != nil {

@@ -23,6 +23,7 @@ func New(streams command.Streams) *cobra.Command {
 		Long: "millrace download copies a file or a directory's contents from a workspace into the local\n" +
 			"directory DIR, as millrace run --out does. It keeps the local files that have changed since the\n" +
 			"run was created, and backs up the others before it replaces them." + runarg.Help,
+		Example:           "  millrace download --last source:dist=out\n  millrace download ci-x7k2p source:report.xml=.",
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			first := slices.IndexFunc(args, func(arg string) bool { return strings.ContainsAny(arg, ":=") }) // a run's name has neither

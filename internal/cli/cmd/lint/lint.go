@@ -29,6 +29,7 @@ func New(streams command.Streams) *cobra.Command {
 		Long: "millrace lint applies admission's checks to Tekton objects, and checks params, workspaces and\n" +
 			"results against the definitions in the same files. It searches directories recursively, reads\n" +
 			"stdin for -, and skips other kinds. It exits with 1 if there are errors.",
+		Example: "  millrace lint .tekton\n  millrace lint --strict pipeline.yaml tasks/",
 		RunE: func(c *cobra.Command, paths []string) error {
 			if paths = append(paths, files...); len(paths) == 0 {
 				return command.Usagef("nothing to check: specify files, directories, or - for stdin")

@@ -17,7 +17,8 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "print the manual page, for man(1)",
 		Long: "millrace man prints this page as man(1) reads it:\n" +
 			"millrace man > /usr/local/share/man/man1/millrace.1",
-		Args: cobra.NoArgs,
+		Example: "  millrace man | man -l -",
+		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			_, err := io.WriteString(streams.Out, manPage(c.Root()))
 			return err

@@ -35,6 +35,7 @@ func page(root *cobra.Command, sections []section) string {
 	for _, c := range root.Commands() {
 		p.writeMacro("SS", c.Name())
 		p.writeLine(escapeRoff(cmp.Or(c.Long, c.Short)))
+		p.writeExamples(c)
 		p.writeFlags(c, root)
 	}
 	for _, s := range sections {
@@ -68,6 +69,16 @@ func (p *pageWriter) writeSynopsis(root *cobra.Command) {
 			p.writeMacro("br")
 		}
 		p.writeLine(`\fB` + escapeRoff(c.CommandPath()) + `\fR` + escapeRoff(strings.TrimPrefix(c.UseLine(), c.CommandPath())))
+	}
+}
+
+// writeExamples writes a command's examples without filling their lines.
+func (p *pageWriter) writeExamples(c *cobra.Command) {
+	if c.Example != "" {
+		p.writeMacro("PP")
+		p.writeMacro("nf")
+		p.writeLine(escapeRoff(c.Example))
+		p.writeMacro("fi")
 	}
 }
 

@@ -30,7 +30,8 @@ func New(streams command.Streams) *cobra.Command {
 			"(labelled namespaces), controller-only (Tekton keeps its CRDs and webhook) and full.\n" +
 			"With --rollback-to, it names the runs that must finish before a rollback instead.\n" +
 			"The exit code is 1 if the step that --mode names, or the rollback, is blocked.",
-		Args: cobra.NoArgs,
+		Example: "  millrace preflight\n  millrace preflight --mode trial",
+		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if known := preflight.RollbackReleases(); c.Flags().Changed("rollback-to") && !slices.Contains(known, options.RollbackTo) {
 				return fmt.Errorf("--rollback-to: %q is not an older release; use one of %s", options.RollbackTo, strings.Join(known, ", "))

@@ -29,7 +29,8 @@ func New(streams command.Streams) *cobra.Command {
 		Long: "millrace prune --dry-run lists the finished runs that the cluster's cleanup policy selects, and\n" +
 			"why, in one namespace or in all. It works before cleanup is enabled, and exits with 1 if a\n" +
 			"setting is invalid.",
-		Args: cobra.MaximumNArgs(1), ValidArgsFunction: cobra.NoFileCompletions,
+		Example: "  millrace prune --dry-run\n  millrace prune ci --dry-run -o json",
+		Args:    cobra.MaximumNArgs(1), ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(c *cobra.Command, args []string) error {
 			if !dryRun {
 				return command.Usagef("only the controller deletes runs: add --dry-run, or set the controller's --prune-interval")

@@ -11,14 +11,15 @@ import (
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/pac"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/runarg"
+	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/usage"
 	"millrace/internal/controller/config/option"
 	"millrace/reconcile/call"
@@ -33,6 +34,7 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "advise CPU and memory for a pipeline's steps",
 		Long: "millrace resources combines what the steps used in all kept runs of a pipeline, and prints resources to paste\n" +
 			"into a PipelineRun. PIPELINE names a Pipeline, a check of Pipelines-as-Code, or one of the runs. It changes nothing.",
+		Example: "  millrace resources ci\n  millrace resources pipelinerun/ci-x7k2p -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return command.Usagef("name one pipeline, or one of its runs; millrace list shows the runs")
@@ -69,14 +71,17 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 		if err != nil {
 			return err
 		}
+		byTask := map[string][]*crds.TaskRun{}
+		for _, tr := range taskRuns {
+			task := tr.Labels[crds.LabelPipelineTask]
+			byTask[task] = append(byTask[task], tr)
+		}
 		spec := cmp.Or(latest.Status.PipelineSpec, &crds.PipelineSpec{})
 		for _, task := range slices.Concat(spec.Tasks, spec.Finally) { // a PipelineRun fails if its taskRunSpecs name another task
 			if task.PipelineRef != nil || task.PipelineSpec != nil {
 				streams.Warn(fmt.Sprintf("taskRunSpecs cannot reach the steps of the nested pipeline %q; millrace describe shows what they used", task.Name))
 			}
-			histories = append(histories, usage.Histories(task.Name, slices.DeleteFunc(slices.Clone(taskRuns), func(tr *crds.TaskRun) bool {
-				return tr.Labels[crds.LabelPipelineTask] != task.Name
-			}))...)
+			histories = append(histories, usage.Histories(task.Name, byTask[task.Name])...)
 		}
 	}
 	if len(histories) == 0 {
@@ -99,23 +104,15 @@ const (
 
 type run = metav1.PartialObjectMetadata
 
-// pipelineOf returns the name that the runs of one pipeline share. The label of an embedded pipeline holds only the run's own name.
-func pipelineOf(r *run) string {
-	if name := r.Labels[crds.LabelPipeline]; r.Labels[pac.RunName] == "" && name != "" && name != r.Name {
-		return name
-	}
-	return cmp.Or(r.Labels[pac.RunName], strings.TrimSuffix(r.GenerateName, "-"), r.Name)
-}
-
 // findRuns returns the top-level runs of a pipeline. name may also be that of a run.
 func findRuns(ctx context.Context, client *cluster.Client, name string) (runs []*run, _ error) {
 	if err := cluster.EachTopLevel(ctx, client, []string{crds.KindPipelineRun}, func(_ string, r *run) { runs = append(runs, r) }); err != nil {
 		return nil, err
 	}
 	if i := slices.IndexFunc(runs, func(r *run) bool { return r.Name == name }); i >= 0 {
-		name = pipelineOf(runs[i])
+		name = runspec.PipelineName(runs[i])
 	}
-	if runs = slices.DeleteFunc(runs, func(r *run) bool { return pipelineOf(r) != name }); len(runs) == 0 {
+	if runs = slices.DeleteFunc(runs, func(r *run) bool { return runspec.PipelineName(r) != name }); len(runs) == 0 {
 		return nil, fmt.Errorf("namespace %s has no top-level pipeline named %s: pass a PipelineRun that millrace list shows; %s",
 			client.Namespace, name, elsewhere)
 	}
@@ -124,16 +121,12 @@ func findRuns(ctx context.Context, client *cluster.Client, name string) (runs []
 
 // listTaskRuns returns the runs' TaskRuns, oldest first.
 func listTaskRuns(ctx context.Context, client *cluster.Client, runs []*run) (all []*crds.TaskRun, _ error) {
-	for some := range slices.Chunk(runs, 20) {
-		selector := crds.LabelPipelineRun + " in (" + strings.Join(collect.Map(some, (*run).GetName), ",") + ")"
-		listed, err := cluster.List[crds.TaskRun](ctx, client.RunRequest(client.API.Get(), crds.KindTaskRun).Param("labelSelector", selector))
-		if err != nil {
-			return nil, fmt.Errorf("list TaskRuns: %w", err)
+	owners := sets.New(collect.Map(runs, (*run).GetUID)...)
+	err := cluster.EachChild(ctx, client, crds.KindTaskRun, collect.Map(runs, (*run).GetName), func(tr *crds.TaskRun) {
+		if owner := metav1.GetControllerOfNoCopy(tr); owner != nil && owners.Has(owner.UID) {
+			all = append(all, tr)
 		}
-		all = append(all, slices.DeleteFunc(listed, func(tr *crds.TaskRun) bool {
-			return !slices.ContainsFunc(some, func(r *run) bool { return metav1.IsControlledBy(tr, r) })
-		})...)
-	}
+	})
 	slices.SortStableFunc(all, func(a, b *crds.TaskRun) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	return all, nil
+	return all, err
 }

@@ -25,9 +25,10 @@ type versionReport struct {
 func New(streams command.Streams, version string) *cobra.Command {
 	var format string
 	c := &cobra.Command{
-		Use:   "version [flags]",
-		Short: "print the version",
-		Args:  cobra.NoArgs,
+		Use:     "version [flags]",
+		Short:   "print the version",
+		Example: "  millrace version\n  millrace version -o json",
+		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return Print(streams.Out, format, version)
 		},

@@ -24,6 +24,7 @@ func New(streams command.Streams) *cobra.Command {
 		Short: "show why a run was reconciled and when its next reconcile is due",
 		Long: "millrace why prints the recent history of a TaskRun or PipelineRun from the replica that owns it:\n" +
 			"the events that enqueued it, the result of each reconcile, and its state in the work queue." + runarg.Help,
+		Example:           "  millrace why --last\n  millrace why ci/build-x7k2p",
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			// Released scripts pass the controller's namespace as --namespace, next to NAMESPACE/NAME.
