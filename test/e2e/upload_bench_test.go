@@ -102,6 +102,54 @@ func BenchmarkUpload(b *testing.B) {
 	}
 }
 
+// BenchmarkFirstLogLine alternates "millrace run" with the program that BASELINE names, in a repository of 20,000 files of 1 KB.
+// First has no cache and no PVC to reuse. Edit follows a one-file edit.
+func BenchmarkFirstLogLine(b *testing.B) {
+	const ns, rounds = "bench-first-line", 9
+	baseline, dir := os.Getenv("BASELINE"), b.TempDir()
+	if baseline == "" {
+		b.Skip("set BASELINE to the absolute path of another millrace program")
+	}
+	shell := func(script string) {
+		b.Helper()
+		cmd := exec.CommandContext(b.Context(), "bash", "-ec", "k() { kubectl -n "+ns+` "$@"; }; `+script)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			b.Fatalf("%s: %v\n%s", script, err, out)
+		}
+	}
+	root, _ := filepath.Abs("../..")
+	shell("mkdir ours baseline; go -C " + root + " build -ldflags=-s -o $PWD/ours/millrace .; cp " + baseline + " baseline/millrace; " +
+		"k create namespace " + ns + "; k wait --for=create serviceaccount/default")
+	b.Cleanup(func() { _, _ = kubectl("", "delete", "namespace", ns, "--wait=false") })
+	shell(`cd ours; for d in $(seq 0 999); do mkdir -p src/$((d / 30))/$d; head -c 15000 /dev/urandom | base64 | split -b 1020 - src/$((d / 30))/$d/; done
+		echo first >src/main; echo '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {workspaces: [{name: source}],
+		  steps: [{name: s, image: busybox, command: [cat, /workspace/source/main]}]}}' >task.yaml
+		cd src; git init -q; git add .; git -c user.name=n -c user.email=e@example.com -c gc.auto=0 commit -qm first; git repack -adq --window=0
+		cp -a ../src ../task.yaml ../../baseline; sleep 3; git status; git -C ../../baseline/src status`)
+	for _, name := range []string{"First", "Edit"} {
+		b.Run(name, func(b *testing.B) {
+			reportMedians(b, rounds, func(round int) map[string]float64 {
+				seconds := map[string]float64{}
+				for _, side := range [][]string{{"ours", "baseline"}, {"baseline", "ours"}}[round%2] {
+					edit := fmt.Sprint(name, round)
+					if shell("echo " + edit + " >" + side + "/src/main; k delete pods --all"); name == "First" {
+						edit = ""
+						shell("rm -rf " + side + "/cache/millrace/git; k delete taskruns,pvc --all; sleep 2")
+					} else if round == 0 { // the last round of First has left only one side's PVC
+						timeUntilFirstStep(b, filepath.Join(dir, side), ns, "task.yaml", "./src,git=true", "")
+						shell("echo " + edit + " again >" + side + "/src/main")
+					}
+					shell("sync; sleep 1")
+					seconds[side+"-s"] = timeUntilFirstStep(b, filepath.Join(dir, side), ns, "task.yaml", "./src,git=true", edit).seconds
+				}
+				seconds["ratio"] = seconds["ours-s"] / seconds["baseline-s"]
+				return seconds
+			})
+		})
+	}
+}
+
 func reportMedians(b *testing.B, rounds int, measure func(round int) map[string]float64) {
 	b.Helper()
 	samples := map[string][]float64{}
