@@ -105,14 +105,14 @@ func BenchmarkUpload(b *testing.B) {
 // BenchmarkFirstLogLine alternates "millrace run" with the program that BASELINE names, in a repository of 20,000 files of 1 KB.
 // First has no cache and no PVC to reuse. Edit follows a one-file edit.
 func BenchmarkFirstLogLine(b *testing.B) {
-	const ns, rounds = "bench-first-line", 9
+	const ns, rounds = "bench-first-line-", 9 // each side has its own namespace, because 0.7.0 deletes the PVCs of other directories
 	baseline, dir := os.Getenv("BASELINE"), b.TempDir()
 	if baseline == "" {
 		b.Skip("set BASELINE to the absolute path of another millrace program")
 	}
 	shell := func(script string) {
 		b.Helper()
-		cmd := exec.CommandContext(b.Context(), "bash", "-ec", "k() { kubectl -n "+ns+` "$@"; }; `+script)
+		cmd := exec.CommandContext(b.Context(), "bash", "-ec", `k() { for n in ours baseline; do kubectl -n `+ns+`$n "${@/NS/`+ns+`$n}"; done; }; `+script)
 		cmd.Dir = dir
 		if out, err := cmd.CombinedOutput(); err != nil {
 			b.Fatalf("%s: %v\n%s", script, err, out)
@@ -120,8 +120,8 @@ func BenchmarkFirstLogLine(b *testing.B) {
 	}
 	root, _ := filepath.Abs("../..")
 	shell("mkdir ours baseline; go -C " + root + " build -ldflags=-s -o $PWD/ours/millrace .; cp " + baseline + " baseline/millrace; " +
-		"k create namespace " + ns + "; k wait --for=create serviceaccount/default")
-	b.Cleanup(func() { _, _ = kubectl("", "delete", "namespace", ns, "--wait=false") })
+		"k create namespace NS; k wait --for=create serviceaccount/default")
+	b.Cleanup(func() { _, _ = kubectl("", "delete", "namespace", ns+"ours", ns+"baseline", "--wait=false") })
 	shell(`cd ours; for d in $(seq 0 999); do mkdir -p src/$((d / 30))/$d; head -c 15000 /dev/urandom | base64 | split -b 1020 - src/$((d / 30))/$d/; done
 		echo first >src/main; echo '{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {workspaces: [{name: source}],
 		  steps: [{name: s, image: busybox, command: [cat, /workspace/source/main]}]}}' >task.yaml
@@ -135,13 +135,13 @@ func BenchmarkFirstLogLine(b *testing.B) {
 					edit := fmt.Sprint(name, round)
 					if shell("echo " + edit + " >" + side + "/src/main; k delete pods --all"); name == "First" {
 						edit = ""
-						shell("rm -rf " + side + "/cache/millrace/git; k delete taskruns,pvc --all; sleep 2")
-					} else if round == 0 { // the last round of First has left only one side's PVC
-						timeUntilFirstStep(b, filepath.Join(dir, side), ns, "task.yaml", "./src,git=true", "")
+						shell("rm -rf " + side + "/cache/millrace/git; kubectl -n " + ns + side + " delete taskruns,pvc --all; sleep 2")
+					} else if round == 0 { // so that Edit can run without First
+						timeUntilFirstStep(b, filepath.Join(dir, side), ns+side, "task.yaml", "./src,git=true", "")
 						shell("echo " + edit + " again >" + side + "/src/main")
 					}
 					shell("sync; sleep 1")
-					seconds[side+"-s"] = timeUntilFirstStep(b, filepath.Join(dir, side), ns, "task.yaml", "./src,git=true", edit).seconds
+					seconds[side+"-s"] = timeUntilFirstStep(b, filepath.Join(dir, side), ns+side, "task.yaml", "./src,git=true", edit).seconds
 				}
 				seconds["ratio"] = seconds["ours-s"] / seconds["baseline-s"]
 				return seconds
@@ -188,7 +188,9 @@ func timeUntilFirstStep(b *testing.B, dir, ns, file, source, edit string) (cost 
 	_, err = fmt.Sscan(peak, &cost.peakMiB)
 	if err = cmp.Or(cmd.Wait(), err); err == nil && edit != "" {
 		_, sent, _ := strings.Cut(stderr.String(), ": 1 changed, ")
-		_, err = fmt.Sscanf(sent, "%f kB sent", &cost.sentKB)
+		var unit string
+		_, err = fmt.Sscan(sent, &cost.sentKB, &unit)
+		cost.sentKB *= map[string]float64{"kB": 1, "MB": 1000}[unit]
 	}
 	if err != nil || !strings.HasPrefix(first, "[s] "+edit) {
 		b.Fatalf("%v; millrace run printed:\n%s%s%s", err, &stderr, first, rest)

@@ -19,24 +19,15 @@ import (
 
 // This file implements git=true, with which the steps get a clean checkout of a commit of the user's files.
 
-// ParseWorkingTree is like ParseSource, for the directory that may replace a clone. It commits the changes, because the plan needs the commit's ID.
-func ParseWorkingTree(dir string) (Source, error) {
-	s, err := ParseSource("", dir)
-	if err == nil && s.IsRepository {
-		err = s.commitChanges()
-	}
-	return s, err
-}
-
-// commitChanges sets s.Commit. s.Tree must be older than the commit, so that a file which still matches s.Tree is known to be in the commit.
-func (s *Source) commitChanges() (err error) {
+func commitChanges(root string) (*gitdir.Commit, error) {
 	if CacheDir() == os.TempDir() { // other users could read or replace the files there
-		return errors.New("git=true needs a cache directory; set HOME or XDG_CACHE_HOME to a writable directory")
+		return nil, errors.New("git=true needs a cache directory; set HOME or XDG_CACHE_HOME to a writable directory")
 	}
-	if s.Commit, err = gitdir.CommitChanges(context.Background(), s.Root, filepath.Join(CacheDir(), "git"), BackupName); err != nil {
-		return fmt.Errorf("prepare .git: %w; to upload without it, use git=false", err)
+	commit, err := gitdir.CommitChanges(context.Background(), root, filepath.Join(CacheDir(), "git"), BackupName)
+	if err != nil {
+		return nil, fmt.Errorf("prepare .git: %w; to upload without it, use git=false", err)
 	}
-	return nil
+	return commit, nil
 }
 
 // Checkout describes the commit that a run on s tests.
@@ -61,7 +52,7 @@ type Clone struct {
 func (s Source) Clone(ctx context.Context, listed *uploads.Tree) (*Clone, error) {
 	committed, unchanged := byName(s.Tree.Entries), map[string]uploads.Entry{}
 	for _, e := range listed.Entries {
-		if !e.Mode.IsDir() && e == committed[e.Name] {
+		if !e.Mode.IsDir() && e == committed[e.Name] && !e.ChangedAfter(s.listedAt) {
 			unchanged[e.Name] = e
 		}
 	}

@@ -29,7 +29,7 @@ func (s Source) SavedSince(sent *uploads.Tree, readAt time.Time) ([]string, erro
 	}
 	for _, e := range now.Entries {
 		file := filepath.Join(s.Root, e.Name)
-		if e.Sum = before[file].Sum; e == before[file] {
+		if e.Sum = before[file].Sum; e == before[file] && (!s.Git || !e.ChangedAfter(s.listedAt)) {
 			delete(saved, file)
 		} else if !e.Mode.IsDir() {
 			saved[file] = true

@@ -2,12 +2,15 @@
 package worktree
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
+	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -30,12 +33,22 @@ type Source struct {
 	Tree         *uploads.Tree  // the files that Dir held when the flag was parsed
 	Commit       *gitdir.Commit // the commit of those files; set if Git is true, and by ParseWorkingTree
 	Warnings     []string       // about ignore rules that do not apply
+
+	listedAt time.Time // before Tree and Commit were made
 }
 
 func (s Source) String() string { return s.Workspace + "=" + s.Dir + s.Options }
 
 // ParseSource parses the value of -w for a directory, and lists the files to upload.
 func ParseSource(workspace, value string) (Source, error) {
+	return parseSource(workspace, value, false)
+}
+
+// ParseWorkingTree is like ParseSource, for the directory that may replace a clone. It commits the changes even without git=true,
+// because the plan needs the commit's ID.
+func ParseWorkingTree(dir string) (Source, error) { return parseSource("", dir, true) }
+
+func parseSource(workspace, value string, commit bool) (Source, error) {
 	s := Source{Workspace: workspace, Dir: value, Into: "."}
 	// A directory's name may contain a comma. So strip one ",option" at a time from the end, and stop as soon as the remaining path exists.
 	for _, err := os.Stat(s.Dir); err != nil; _, err = os.Stat(s.Dir) {
@@ -60,13 +73,17 @@ func ParseSource(workspace, value string) (Source, error) {
 		return s, err
 	}
 	err = checkRepository(s.Root)
-	if s.IsRepository = err == nil; s.IsRepository || !s.Git {
-		s.Tree, s.Warnings, err = Scan(s.Dir, s.Credentials)
+	if s.IsRepository = err == nil; s.Git && !s.IsRepository {
+		return s, err
 	}
-	if err == nil && s.Git {
-		err = s.commitChanges()
+	var committing sync.WaitGroup
+	var commitErr error
+	if s.listedAt = time.Now(); s.IsRepository && (s.Git || commit) {
+		committing.Go(func() { s.Commit, commitErr = commitChanges(s.Root) })
 	}
-	return s, err
+	s.Tree, s.Warnings, err = Scan(s.Dir, s.Credentials)
+	committing.Wait()
+	return s, cmp.Or(err, commitErr)
 }
 
 func (s *Source) setOption(option string) error {
