@@ -84,7 +84,7 @@ internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/
   internal/engine/taskrun/planner, internal/engine/taskrun/status, reconcile/call]
 internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/taskrun, internal/engine/taskrun/planner]
+  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner]
 internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/engine/pipelinerun,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/resolution, internal/engine/taskrun,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/timing,
@@ -227,13 +227,14 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/base/collect, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
-  internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list,
+internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches, internal/cli/cmd/cancel,
+  internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list,
   internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources,
-  internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/preflight, internal/cli/project, internal/cli/runarg,
-  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
-  test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
-internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/plan, internal/cli/runspec]
+  internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/describe, internal/cli/preflight,
+  internal/cli/project, internal/cli/runarg, internal/cli/runspec, internal/controller/config, internal/controller/inspect, internal/controller/manager,
+  internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver,
+  test/util/testterminal, wire, workqueue]
+internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
@@ -242,34 +243,37 @@ internal/cli/cmd/caches: [crds, internal/base/buildtools, internal/buildcache, i
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,
   internal/controller/config/option, internal/controller/manager, internal/controller/settings, internal/remote/resolver]
+internal/cli/cmd/deleteruns: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runlist,
+  internal/cli/sleep]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
   internal/controller/settings]
-internal/cli/cmd/list: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/sleep, internal/cli/terminal,
-  internal/controller/config/option, test/util/require]
-internal/cli/cmd/logs: [internal/cli/command, internal/cli/logs, internal/cli/runarg]
+internal/cli/cmd/list: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runlist, internal/cli/sleep,
+  internal/controller/config/option]
+internal/cli/cmd/logs: [internal/cli/command, internal/cli/describe, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/man: [internal/cli/command, internal/controller/config]
 internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config, internal/controller/config/option]
 internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config/option, internal/controller/prune]
-internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
-internal/cli/cmd/resources: [crds, internal/base/collect, internal/base/pac, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
+internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/describe, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
+internal/cli/cmd/resources: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec,
   internal/cli/usage, internal/controller/config/option, reconcile/call]
-internal/cli/cmd/run: [internal/base/collect, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/download,
-  internal/cli/execute, internal/cli/git, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project,
-  internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree, test/util/filetest, test/util/require]
+internal/cli/cmd/run: [crds, internal/base/collect, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions,
+  internal/cli/describe, internal/cli/download, internal/cli/execute, internal/cli/lastrun, internal/cli/lint, internal/cli/live, internal/cli/logs,
+  internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree,
+  test/util/filetest, test/util/require]
 internal/cli/cmd/version: [internal/cli/command, internal/controller/config, internal/controller/config/option]
 internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli/runarg, internal/cli/why, internal/controller/config/option,
   internal/controller/leader]
-internal/cli/command: [internal/cli/lint, internal/cli/terminal]
+internal/cli/command: [internal/base/yamlread, internal/cli/lint, internal/cli/terminal, test/util/require]
 internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
-internal/cli/definitions: [crds, internal/api/validation, internal/base/collect, internal/base/yamlread, internal/cli/git, internal/cli/lint,
-  internal/cli/runspec]
+internal/cli/definitions: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/yamlread, internal/cli/git,
+  internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec, internal/base/collect,
-  internal/base/externalqueue, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
-  internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/retrymemory, internal/stepusage,
-  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+  internal/base/externalqueue, internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs,
+  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/origin,
+  internal/retrymemory, internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
@@ -278,19 +282,23 @@ internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, int
   internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest, test/util/require,
   test/util/testserver]
 internal/cli/git: [test/util/filetest, test/util/require]
-internal/cli/gitdir: [internal/cli/git, test/util/require]
+internal/cli/gitdir: [internal/cli/git, internal/files/uploads, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   internal/engine/timing, internal/engine/variables, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/lastrun: [crds, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/describe, internal/cli/lint,
+  internal/cli/runspec, internal/cli/worktree]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
   internal/api/validation, internal/base/cachespec, internal/base/collect, internal/base/editdistance, internal/base/pac, internal/base/utf8text,
   internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver,
   test/util/cputime, test/util/require]
 internal/cli/live: [internal/base/collect, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
-internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/sleep,
-  internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/base/secretmarks, internal/cli/cluster, internal/cli/command,
+  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require,
+  test/util/testserver]
 internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/collect,
-  internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree, internal/engine/placement,
-  internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin, test/util/filetest, test/util/require]
+  internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree,
+  internal/engine/pipelinerun/matrix, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin,
+  test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/rerunplan, internal/engine/resolution,
   internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
@@ -301,20 +309,22 @@ internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, int
   reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
 internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec, internal/cli/settings,
   internal/controller/config/option]
-internal/cli/runspec: [crds, internal/base/collect, internal/engine/rerunplan]
+internal/cli/runlist: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/describe, internal/cli/runspec,
+  internal/cli/terminal, test/util/require]
+internal/cli/runspec: [crds, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/pac, internal/base/secretmarks,
+  internal/engine/rerunplan, test/util/require]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
 internal/cli/sleep: []
 internal/cli/terminal: [internal/base/collect]
-internal/cli/upload: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/gitdir, internal/cli/helperpod, internal/cli/plan,
-  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call,
-  test/util/require]
+internal/cli/upload: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec,
+  internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]
 internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,
   test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
-internal/cli/worktree: [crds, internal/base/collect, internal/base/utf8text, internal/cli/git, internal/cli/sleep, internal/cli/terminal, internal/files/edits,
-  internal/files/uploads, test/util/filetest, test/util/require]
+internal/cli/worktree: [crds, internal/base/collect, internal/base/utf8text, internal/cli/git, internal/cli/gitdir, internal/cli/sleep, internal/cli/terminal,
+  internal/files/edits, internal/files/uploads, test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/shard,
   internal/controller/tracing, internal/network/egress, internal/network/imagelookup, test/util/golden, test/util/require]
 internal/controller/config/option: []
@@ -370,7 +380,8 @@ internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, 
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
 internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, test/util/require]
 internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
-  internal/base/pac, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables, test/util/require]
+  internal/base/pac, internal/base/secretmarks, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
+  test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
