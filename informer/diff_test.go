@@ -158,6 +158,7 @@ func TestPatchThatCouldMixUpItemsIsRejected(t *testing.T) {
 	}{
 		{"replaced or renamed", `{name: a, x: 1}`, func([]part) []part { return []part{{Name: "c"}} }},
 		{"unknown empty field", `{name: a, emptyDir: {}}`, func([]part) []part { return []part{{Name: "c"}} }},
+		{"replaced without a name", `{image: i, scale: {min: 1}, x: 1}`, func([]part) []part { return []part{{Image: "j"}} }},
 		{"edited or removed", `{image: i, x: 1}`, func([]part) []part { return []part{{Image: "j"}, {Image: "k"}} }},
 		{"one of two that look alike", `{image: i, x: 1}, {image: i, x: 2}`, func(parts []part) []part { return parts[1:] }},
 		{"one of two with a name", `{name: a, image: i, x: 1}, {name: a, x: 2}`, func([]part) []part { return []part{{Name: "a", Image: "j"}} }},

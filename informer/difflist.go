@@ -132,7 +132,9 @@ func matchItems(before, after []any, equal func(old, item any) bool) *itemMatchi
 		m.pair(func(i, j int) bool { return same(before[i], after[j]) })
 	}
 	if slices.Equal(m.removed, m.added) {
-		m.pair(func(i, j int) bool { return i == j && (idOf(before[i]) == "" || idOf(after[j]) == "") })
+		m.pair(func(i, j int) bool {
+			return i == j && (idOf(before[i]) == "" || idOf(after[j]) == "") && !differInEveryField(before[i], after[j])
+		})
 	}
 	return m
 }
@@ -160,6 +162,16 @@ func (m *itemMatching) isUncertain(i int, stored []any) bool {
 		}
 	}
 	return slices.Contains(m.added, i) || len(m.added) > 0 && idOf(old) == ""
+}
+
+// differInEveryField reports whether an item with several fields has kept none of them. It may then be another item, not an edited one.
+func differInEveryField(old, item any) bool {
+	for name, value := range asObject(old) {
+		if reflect.DeepEqual(value, asObject(item)[name]) {
+			return false
+		}
+	}
+	return len(asObject(old)) > 1
 }
 
 func sameID(a, b any) bool { return idOf(a) != "" && idOf(a) == idOf(b) }
