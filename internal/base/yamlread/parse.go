@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
@@ -26,10 +27,9 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	if len(data) > MaxBytes {
 		return syntaxTree{}, tooLargeError()
 	}
-	text := utf8text.Decode(data)
+	written := utf8text.Decode(data)
+	text := bytes.ToValidUTF8(written, []byte(string(utf8.RuneError))) // as kubectl does
 	switch {
-	case !utf8.Valid(text):
-		err = notTextError(text)
 	case Indicators(text) > maxIndicators:
 		err = tooManyIndicatorsError()
 	case json.Valid(text):
@@ -40,6 +40,11 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	if err != nil {
 		return syntaxTree{}, err
 	}
+	if !utf8.Valid(written) {
+		if damaged := findDamagedValue(parsed.root); damaged != nil {
+			return syntaxTree{}, notTextError(written, damaged.Line)
+		}
+	}
 	m := sizeCounter{anchorSizes: map[*yaml.Node]expandedSize{}}
 	if _, err := m.measure(parsed.root, 0); err != nil {
 		return syntaxTree{}, err
@@ -48,9 +53,25 @@ func parse(data []byte) (parsed syntaxTree, err error) {
 	return parsed, nil
 }
 
-// notTextError names the first line of text that has an invalid byte.
-func notTextError(text []byte) *Error {
-	invalid := slices.IndexFunc(bytes.Split(text, []byte("\n")), func(line []byte) bool { return !utf8.Valid(line) })
+// findDamagedValue returns the first key or value in which an invalid byte was replaced, or nil. Such a byte does no harm in a description.
+func findDamagedValue(node *yaml.Node) *yaml.Node {
+	if strings.ContainsRune(node.Value, utf8.RuneError) {
+		return node
+	}
+	for i, child := range node.Content {
+		isDescription := node.Kind == yaml.MappingNode && i%2 == 1 && node.Content[i-1].Value == "description" && child.Anchor == ""
+		if damaged := findDamagedValue(child); damaged != nil && (!isDescription || damaged != child) {
+			return damaged
+		}
+	}
+	return nil
+}
+
+// notTextError names the first line of text that has an invalid byte, starting at the line from.
+func notTextError(text []byte, from int) *Error {
+	lines := bytes.Split(text, []byte("\n"))
+	skipped := min(max(from-1, 0), len(lines))
+	invalid := skipped + max(slices.IndexFunc(lines[skipped:], func(line []byte) bool { return !utf8.Valid(line) }), 0)
 	return &Error{Line: invalid + 1, Message: "invalid YAML: this line is not UTF-8: save the file as UTF-8"}
 }
 

@@ -158,14 +158,14 @@ func TestLintFollowsLinkedDirectoriesOnce(t *testing.T) {
 	require.Equal(t, files, []string{"ci/own/t.yaml", "ci/shared/t.yaml"})
 }
 
-func TestLintReportsAByteThatIsNotUTF8(t *testing.T) {
+func TestLintReportsAByteThatIsNotUTF8OnlyInAValue(t *testing.T) {
 	const task = "---\napiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t} # %s\nspec:\n  description: %s\n  steps: [{image: i, script: é%s}]\n"
 	const message = "invalid YAML: this line is not UTF-8: save the file as UTF-8 [syntax]]"
 	for input, want := range map[string]string{
-		fmt.Sprintf(task, "", "d", "\xe9\xe9"):           "[<stdin>:7:1: " + message,
-		"# first\n" + fmt.Sprintf(task, "\xe9", "d", ""): "[<stdin>:5:1: " + message,
-		fmt.Sprintf(task, "", "\xe9", ""):                "[<stdin>:6:1: " + message,
-		fmt.Sprintf(task, "", "d", "\ufffd"):             "[]",
+		fmt.Sprintf(task, "", "d", "\xe9\xe9"):               "[<stdin>:7:1: " + message,
+		"# first\n" + fmt.Sprintf(task, "\xe9", "d", "\xe9"): "[<stdin>:8:1: " + message,
+		fmt.Sprintf(task, "\xe9", "\xe9", ""):                "[]",
+		fmt.Sprintf(task, "", "d", "\ufffd"):                 "[]",
 	} {
 		if got := fmt.Sprint(check(t, input, "-").Findings); got != want {
 			t.Errorf("%q: got %s, want %s", input, got, want)
