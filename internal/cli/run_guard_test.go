@@ -36,9 +36,10 @@ func TestGuessedTagOrBranchOpensNoGuard(t *testing.T) {
 		"release branch":           {"release/1.0", "pull_request", onTag, "<|local-"},
 		"target of a push":         {"main", "push", onTag, "|local-base>"},
 		"target in a guard":        {"topic", "push, pull_request", onTarget, "|local-base>"},
-		"target in CEL":            {"topic", "pull_request", `{cel: "'{{ target_branch }}'.endsWith('ain')"}`, "|local-base>"},
-		"target through a result":  {"topic", "pull_request", `{input: $(tasks.test.results.r), operator: in, values: [release]}`, "|local-base>"},
-		"target in another syntax": {"topic", "pull_request", `{input: '$(params["to"])', operator: in, values: [main]}`, "|local-base>"},
+		"check for the target":     {"topic", "pull_request", onTarget, "|main>"},
+		"target in CEL":            {"topic", "push, pull_request", `{cel: "'{{ target_branch }}'.endsWith('ain')"}`, "|local-base>"},
+		"target through a result":  {"topic", "push, pull_request", `{input: $(tasks.test.results.r), operator: in, values: [release]}`, "|local-base>"},
+		"target in another syntax": {"topic", "push, pull_request", `{input: '$(params["to"])', operator: in, values: [main]}`, "|local-base>"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := guardedProject(t, tc.branch, tc.events, tc.when)
@@ -65,4 +66,34 @@ func TestRevisionIsTheRealCommitOnlyWithoutChanges(t *testing.T) {
 	requireAbsent(t, edited, "at:"+head)
 	require.Equal(t, p.dryRun(0), edited)
 	require.Contains(t, p.dryRun(0, "-f", ".tekton"), "at:"+head) // without an upload, the run clones the real commit
+}
+
+func TestRunForTagsOrAnotherTargetIsNotGuessed(t *testing.T) {
+	for targets, want := range map[string]string{
+		"[refs/tags/*]": "runs only for tags, so it may be a release; to run it on your files anyway, name it: millrace run ci",
+		"[release-*]":   "pass --placeholder target_branch=VALUE",
+	} {
+		p := guardedProject(t, "topic", "push, pull_request", "")
+		p.write(".tekton/ci.yaml", strings.Replace(require.ReadFile(t, ".tekton/ci.yaml"), "annotations: {",
+			fmt.Sprintf("annotations: {pipelinesascode.tekton.dev/on-target-branch: %q, ", targets), 1))
+		require.Contains(t, p.dryRun(exitUsage), want)
+		p.dryRun(0, "ci", "--placeholder=target_branch=release-1")
+	}
+}
+
+func TestDefaultBranchOfAPipelineDoesNotDescribeTheUsersFiles(t *testing.T) {
+	for _, tc := range []struct {
+		task, field string
+		guessed     bool
+	}{
+		{"fetch", "params: [{name: revision, value: $(params.branch)}]", true},
+		{"test", "when: [{input: $(params.branch), operator: notin, values: [none]}]", true},
+		{"test", "description: unrelated", false},
+	} {
+		p := treeProject(t, oneStep("s", "echo $(params.branch)"))
+		p.write(".tekton/ci.yaml", strings.NewReplacer("ci}, spec: {", "ci}, spec: {params: [{name: branch, default: main}], ",
+			"name: "+tc.task+", ", "name: "+tc.task+", "+tc.field+", ").Replace(require.ReadFile(t, ".tekton/ci.yaml")))
+		require.Equal(t, strings.Contains(p.dryRun(0), "Supplied -p branch=local-"), tc.guessed)
+		requireAbsent(t, p.dryRun(0, "-p", "branch=main"), "branch=local-")
+	}
 }

@@ -102,7 +102,8 @@ func TestRunSaysThatTheDirectoryIsNoRepository(t *testing.T) {
 	p := newTestProject(t, map[string]string{"p.yaml": strings.Replace(cloningPipeline("p"), "$(params.a)", "$(tasks.fetch.results.commit)", 1)})
 	require.Contains(t, p.dryRun(0), "Supplied --result fetch.commit=") // the first commit is generated too
 	require.NoError(t, os.RemoveAll(".git"))
-	require.Contains(t, p.dryRun(exitUsage), "the run needs fetch.commit, but your files are in no git repository; run git init, or pass --result fetch.commit=VALUE")
+	require.Contains(t, p.dryRun(exitUsage),
+		"the run needs fetch.commit, but your files are in no git repository; run git init, or pass --result fetch.commit=VALUE")
 	p.dryRun(0, "--result", "fetch.commit=1")
 	p.write(".tekton/p.yaml", strings.Replace(cloningPipeline("p"), "$(params.a)", `"{{ revision }}"`, 1))
 	require.Contains(t, p.dryRun(exitUsage), "{{ revision }} has no value; your files are in no git repository")

@@ -35,25 +35,55 @@ func commitValues(c git.Checkout) map[string]string {
 // branch. It gets none if a when expression depends on the value, and the user then passes one.
 func (r *reader) branchValues(c git.Checkout) map[string]string {
 	values := map[string]string{"source_branch": c.Branch, "target_branch": c.DefaultBranch}
-	maps.DeleteFunc(values, func(name, value string) bool {
-		return value == "" || c.Commit == "" || reachesGuard(r.set.Inputs, name)
-	})
-	if r.Uploaded == nil || c.Commit == "" {
-		return values
+	switch on := triggerOf(r.set.Target); {
+	case c.Commit == "":
+		return nil
+	case r.Uploaded == nil:
+		maps.DeleteFunc(values, func(name, _ string) bool { return reachesGuard(r.set.Inputs, name) })
+	case c.DefaultBranch == "" || on.pullRequest && on.excludes(c.DefaultBranch):
+		values = map[string]string{"source_branch": c.LocalBranch()}
+	case on.pullRequest && (!on.push || !reachesGuard(r.set.Inputs, "target_branch")): // a guard on the target is then for pull requests too
+		values["source_branch"] = c.LocalBranch()
+	default: // the target of a push is the pushed branch, which a release may wait for
+		values = map[string]string{"source_branch": c.LocalBranch(), "target_branch": git.LocalBase}
 	}
-	values["source_branch"] = c.LocalBranch()
-	if c.DefaultBranch != "" && (values["target_branch"] == "" || !isForPullRequests(r.set.Target)) { // the target of a push is the pushed branch
-		values["target_branch"] = git.LocalBase
-	}
+	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
 	return values
 }
 
-func isForPullRequests(target *lint.Object) bool {
-	if target.Typed == nil {
-		return false
+// A trigger holds the events for which Pipelines-as-Code starts a run.
+type trigger struct {
+	pullRequest, push bool
+	targets           []string // branches, refs or patterns; empty if a CEL expression decides
+}
+
+func triggerOf(run *lint.Object) trigger {
+	if run.Typed == nil {
+		return trigger{}
 	}
-	annotations := target.Typed.GetAnnotations()
-	return strings.Contains(annotations["pipelinesascode.tekton.dev/on-event"]+annotations["pipelinesascode.tekton.dev/on-cel-expression"], "pull_request")
+	const prefix = "pipelinesascode.tekton.dev/"
+	annotations := run.Typed.GetAnnotations()
+	expression := annotations[prefix+"on-cel-expression"]
+	if expression != "" { // it may match a push without naming that event
+		return trigger{pullRequest: strings.Contains(expression, "pull_request"), push: true}
+	}
+	events := annotations[prefix+"on-event"]
+	return trigger{
+		pullRequest: strings.Contains(events, "pull_request"), push: strings.Contains(events, "push") || strings.Contains(events, "incoming"),
+		targets: strings.FieldsFunc(annotations[prefix+"on-target-branch"], func(r rune) bool { return strings.ContainsRune("[], \t\n", r) }),
+	}
+}
+
+// excludes reports whether no event for a branch can start the run.
+func (t trigger) excludes(branch string) bool {
+	return len(t.targets) > 0 && !slices.ContainsFunc(t.targets, func(target string) bool {
+		start, _, isPattern := strings.Cut(strings.TrimPrefix(target, "refs/heads/"), "*")
+		return start == branch || isPattern && strings.HasPrefix(branch, start)
+	})
+}
+
+func (t trigger) isOnlyForTags() bool {
+	return len(t.targets) > 0 && !slices.ContainsFunc(t.targets, func(target string) bool { return !strings.HasPrefix(target, "refs/tags/") })
 }
 
 // reachesGuard reports whether a when expression may depend on a placeholder: directly, through params, or through the result of a task that
@@ -64,7 +94,7 @@ func reachesGuard(in *lint.Inputs, placeholder string) bool {
 	for _, o := range in.Objects {
 		runspec.EachObject(runspec.Tree(o.Typed), "", func(at string, fields map[string]any) {
 			text := func() string {
-				raw, _ := json.Marshal(fields) //nolint:errchkjson // the value was decoded from JSON
+				raw, _ := json.Marshal(fields) // the value was decoded from JSON
 				return string(raw)
 			}
 			switch name, _ := fields["name"].(string); path.Ext(at) {

@@ -89,6 +89,9 @@ func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, 
 		checkout = new(repository.Checkout(ctx))
 	}
 	fromGit, given := commitValues(*checkout), r.config.PlaceholderValues
+	if r.Uploaded != nil {
+		fromGit["event_type"] = "pull_request"
+	}
 	r.config.PlaceholderValues = maps.Clone(fromGit)
 	if r.Namespace != "" {
 		r.config.PlaceholderValues["target_namespace"] = r.Namespace

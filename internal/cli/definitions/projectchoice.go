@@ -38,6 +38,9 @@ func checkProjectChoice(in *lint.Inputs, source Source) error {
 		return fmt.Errorf("cannot tell which run to start, because a document cannot be identified; fix it, or name a run:%s", indented(problems))
 	case len(problems) > 0:
 		return fmt.Errorf("%q may mean a document that cannot be identified; fix it:%s", choice, indented(problems))
+	case len(found) == 1 && choice == "" && triggerOf(found[0]).isOnlyForTags():
+		return fmt.Errorf("%s runs only for tags, so it may be a release; to run it on your files anyway, name it: millrace run %s",
+			Describe(found[0]), uniqueName(in, found[0]))
 	case len(found) > 0:
 		return nil
 	}

@@ -27,7 +27,8 @@ func randomChange(random *rand.Rand) string {
 	names := []string{"a.sh", "b.txt", "d/c.txt", "d/e/f.bat", "new", "d/new file", "d/e", "é.txt", "x.log", "sub/s", "sub/new"}
 	name, other := names[random.IntN(len(names))], names[random.IntN(len(names))]
 	changes := []string{
-		`w "$N" "$V"$'\n'`, `w "$N" "$V"$'\r\nline\r\n'`, `echo $V >>"$N"`, `rm -rf "$N"`, `mv "$N" "$O"`, `git mv "$N" "$O"`, `chmod +x "$N"`, `chmod 600 "$N"`,
+		`w "$N" "$V"$'\n'`, `w "$N" "$V"$'\r\nline\r\n'`, `echo $V >>"$N"`, `rm -rf "$N"`, `mv "$N" "$O"`, `git mv "$N" "$O"`,
+		`chmod +x "$N"`, `chmod 600 "$N"`,
 		`ln -s "$N" link$V`, `mkdir -p empty/$V`, `git add "$N"`, `git add -N "$N"`, `git add -f x.log`, `git rm -q --cached "$N"`, `echo "$N" >>.gitignore`,
 		`git commit -qam $V`, `git -C sub commit -qam $V`, `git merge --no-commit --no-ff origin/main`, `git merge -m $V origin/main`,
 		`git config core.autocrlf true; rm a.sh; git checkout a.sh`, `git config core.autocrlf input`, `git config core.fileMode false`,
@@ -56,11 +57,12 @@ func TestStepsSeeWhatARealCommitAndCloneWouldGiveThem(t *testing.T) {
 				r := n.complete(n.start(".,git=true"), "True")
 				require.Equal(t, shell(t, ".", fingerprint), before)
 
-				real := t.TempDir()
-				shell(t, ".", `cp -a . `+real+`/copy; cd `+real+`/copy; for dir in sub .; do git -C $dir add -A 2>&1; git -C $dir commit -qm m || :; done
+				expected := t.TempDir()
+				shell(t, ".", `cp -a . `+expected+`/copy; cd `+expected+`/copy
+					for dir in sub .; do git -C $dir add -A 2>&1; git -C $dir commit -qm m || :; done
 					git clone -q . ../clone 2>&1; rmdir ../clone/sub; git clone -q sub ../clone/sub 2>&1
 					for dir in sub .; do git -C ../clone/$dir fetch -qf $PWD/$dir refs/remotes/origin/main:refs/remotes/origin/main; done`)
-				if got, want := shell(t, r.volume, readWithGit), shell(t, real+"/clone", readWithGit); got != want {
+				if got, want := shell(t, r.volume, readWithGit), shell(t, expected+"/clone", readWithGit); got != want {
 					t.Fatalf("after\n%s\nthe steps print\n%s\ninstead of\n%s", strings.Join(history, "\n"), got, want)
 				}
 			}
@@ -76,7 +78,16 @@ func TestUploadIsTheCommitThatThePlanNames(t *testing.T) {
 	must(t, r.start(t.Context()))
 	got := shell(t, n.volume(r.run, "source"), "git status --porcelain; git rev-parse HEAD; grep . *")
 	require.Equal(t, got, r.plan.Uploads[0].Commit.ID+"\ndeleted:1\nkept:1\nsaved:2\n")
-	require.Equal(t, r.checkLocalFiles(t.Context()).warnings, []string{"added, deleted, saved changed during the run, so the run did not test that; run it again"})
+	require.Equal(t, r.checkLocalFiles(t.Context()).warnings,
+		[]string{"added, deleted, saved changed during the run, so the run did not test that; run it again"})
+}
+
+func TestWorkingTreeHidesTheBranchAndNamesARebase(t *testing.T) {
+	n := newNamespace(t, "app/main=1")
+	shell(t, ".", "git init -qb release/1; git add .; "+commit+" -m first; w app/main 2; mkdir .git/rebase-merge")
+	r, run := n.startOnWorkingTree()
+	require.Contains(t, shell(t, n.volume(run, "source"), "git branch --show-current"), "local-")
+	require.Contains(t, strings.Join(r.plan.Warnings, "\n"), "a rebase is in progress")
 }
 
 func TestFileInGitLFSKeepsItsContentAndOtherFiltersApply(t *testing.T) {

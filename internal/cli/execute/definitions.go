@@ -124,21 +124,21 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 	const advice = "refer to it by name, and keep it in the directory of your Pipeline"
 	switch {
 	case d.latest == nil && len(likely) > 0:
-		v.warn("%s no longer defines %s, but the run may have used a copy from the cluster or a resolver", d.file, name)
+		v.warnf("%s no longer defines %s, but the run may have used a copy from the cluster or a resolver", d.file, name)
 		return v
 	case d.latest == nil:
 		return v
 	case isEdit && slices.ContainsFunc(remote, func(l lookup) bool { return l.name != "" }):
-		v.fail("%s has your changes to %s, but the run used a copy from a resolver; %s", d.file, name, advice)
+		v.failf("%s has your changes to %s, but the run used a copy from a resolver; %s", d.file, name, advice)
 		return v
 	case isEdit && len(remote) > 0:
-		v.warn("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; %s", d.file, name, advice)
+		v.warnf("%s has your changes to %s, but the run may have used a copy from the cluster or a resolver; %s", d.file, name, advice)
 		return v
 	}
 	inFile := func(o *lint.Object) bool { return worktree.SameFile(o.File(), d.file) }
 	for _, edit := range e.plan.UnusedEdits(runs, inFile, d.version, d.latest, len(likely) > 0) {
 		if d.version != nil { // the last line names the skipped tasks of a new pipeline
-			v.warn("%s has your changes to %s, which this run does not use", d.file, edit)
+			v.warnf("%s has your changes to %s, which this run does not use", d.file, edit)
 		} else {
 			v.facts = append(v.facts, fmt.Sprintf("%s has your changes to %s, which this run does not use", d.file, edit))
 		}
@@ -147,11 +147,12 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 		switch err := e.compare(ctx, d.file, version, d.latest, l.inCluster.Namespace); {
 		case call.UnlessGone(err) == nil:
 		case !errors.Is(err, errDiffer) || l.inCluster.Name == "":
-			v.warn("the run may have used the cluster's %s instead of %s: %v", name, d.file, err)
+			v.warnf("the run may have used the cluster's %s instead of %s: %v", name, d.file, err)
 		case isEdit:
-			v.fail("the run used the cluster's %s instead of %s: %v", name, d.file, err)
+			v.failf("the run used the cluster's %s instead of %s: %v", name, d.file, err)
+			v.facts = append(v.facts, "To test "+d.file+" without changing the cluster, move it to the directory of your Pipeline")
 		default: // a pull request would get the cluster's copy too
-			v.warn("the run used the cluster's %s instead of %s: %v", name, d.file, err)
+			v.warnf("the run used the cluster's %s instead of %s: %v", name, d.file, err)
 		}
 	}
 	family := familyOf(runs)

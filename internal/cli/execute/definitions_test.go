@@ -43,7 +43,8 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		push     = "git add .; " + commit + " -m edit; git update-ref refs/remotes/origin/main HEAD"
 		annotate = "sed -i.old 's/name: unit/&, annotations: {a: b}/' ci/unit.yaml"
 		instead  = `the run may have used the cluster's Task "unit" instead of ci/unit.yaml: `
-		differ   = `the run used the cluster's Task "unit" instead of ci/unit.yaml: they differ; ` + "if the file is meant for this run as it is, run kubectl apply -f ci/unit.yaml -n "
+		differ   = `the run used the cluster's Task "unit" instead of ci/unit.yaml: they differ; ` +
+			"if the file is meant for this run as it is, run kubectl apply -f ci/unit.yaml -n "
 	)
 	older, applied := fmt.Sprintf(task, "v1", ", type: string", "old", "1h0m0s"), fmt.Sprintf(task, "v1", ", type: string", "new", "1h0m0s")
 	for name, tc := range map[string]struct{ stored, then, namespace, upload, want string }{
@@ -64,7 +65,8 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 		},
 		"in another namespace": {
 			stored: older, then: "sed -i.old 's/name: unit/&, namespace: a/' ci/unit.yaml",
-			want: strings.Replace(instead, "may have ", "", 1) + `they differ; if the file is meant for this run, change its namespace "a" to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
+			want: strings.Replace(instead, "may have ", "", 1) +
+				`they differ; if the file is meant for this run, change its namespace "a" to "ci", and run kubectl apply -f ci/unit.yaml -n ci`,
 		},
 		"unknown field": {
 			stored: applied, then: "sed -i.old 's/image:/arg: [x], &/' ci/unit.yaml", want: instead + "the file is not valid; run millrace lint ci/unit.yaml",
@@ -110,7 +112,7 @@ func TestDefinitionIsComparedWithTheClustersCopy(t *testing.T) {
 			must(t, err)
 			r := n.createFor(p)
 			found := r.checkDefinitions(t.Context(), []runspec.Run{r.execution.run})
-			require.Equal(t, strings.Join(found.lines(), "\n"), tc.want)
+			require.Equal(t, strings.Join(append(found.untested, found.warnings...), "\n"), tc.want)
 			if name == "edited" || name == "pushed" { // only an edit that is not pushed fails the command
 				require.Equal(t, len(found.untested) > 0, name == "edited")
 			}
@@ -247,7 +249,8 @@ func TestStepActionOfARemoteTaskIsComparedWithTheClustersCopy(t *testing.T) {
 			n.Apply("tasks/ci/unit", "spec: {steps: [{ref: {name: "+tc.step+"}}]}")
 			n.Apply("stepactions/ci/act", fmt.Sprintf(action, tc.stored))
 			runs := []runspec.Run{decode[crds.TaskRun](t, "spec: {taskRef: {"+tc.task+"}}")}
-			require.Equal(t, strings.Join(n.createFromFile("ci.yaml").checkDefinitions(t.Context(), runs).lines(), "\n"), tc.want)
+			found := n.createFromFile("ci.yaml").checkDefinitions(t.Context(), runs)
+			require.Equal(t, strings.Join(append(found.untested, found.warnings...), "\n"), tc.want)
 		})
 	}
 }

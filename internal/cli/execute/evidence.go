@@ -104,9 +104,10 @@ func (found evidence) judge(local localChanges, cloned, allowClone bool) verdict
 		}
 		switch {
 		case replaced != "" && !allowClone:
-			v.fail("%s%s", event, replaced)
-		case replaced != "" || r.State == edits.Unreadable || isChange && len(lastIntact) == 0 && (r.State == edits.Removed || keptAltered[r.file()]):
-			v.warn("%s, so your version may not have been tested", event)
+			v.failf("%s%s", event, replaced)
+		case replaced != "", r.State == edits.Unreadable,
+			isChange && len(lastIntact) == 0 && (isTracked || r.State == edits.Removed || keptAltered[r.file()]):
+			v.warnf("%s, so your version may not have been tested", event)
 		case isChange:
 			v.facts = append(v.facts, event)
 		}
@@ -190,11 +191,11 @@ func (f family) unfinished(run runspec.Run) (v verdict) {
 	const ignored = "%s %q failed without failing the run, so it may not have tested your files"
 	switch task, ok := run.(*crds.TaskRun); {
 	case run.Succeeded().Status == corev1.ConditionFalse && f.top.Succeeded().Status == corev1.ConditionTrue:
-		v.warn(ignored, "task", f.name(run))
+		v.warnf(ignored, "task", f.name(run))
 	case ok && !task.IsFailed():
 		for _, step := range task.Status.Steps {
 			if step.IsFailureIgnored() {
-				v.warn(ignored, "step", f.name(run)+"/"+step.Name)
+				v.warnf(ignored, "step", f.name(run)+"/"+step.Name)
 			} else if step.TerminationReason == "Skipped" { // the summary shows only skipped tasks
 				v.facts = append(v.facts, fmt.Sprintf("Step %q was skipped", f.name(run)+"/"+step.Name))
 			}

@@ -27,11 +27,11 @@ type verdict struct {
 	facts    []string
 }
 
-func (v *verdict) fail(format string, args ...any) {
+func (v *verdict) failf(format string, args ...any) {
 	v.untested = append(v.untested, fmt.Sprintf(format, args...))
 }
 
-func (v *verdict) warn(format string, args ...any) {
+func (v *verdict) warnf(format string, args ...any) {
 	v.warnings = append(v.warnings, fmt.Sprintf(format, args...))
 }
 
@@ -50,7 +50,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	local := e.checkLocalFiles(ctx)
 	var v verdict
 	if v.warnings, err = e.plan.VerifyCompleted(completed, children, local.changed); readErr != nil {
-		v.warn("cannot tell which definitions and files the tasks used: %v", readErr)
+		v.warnf("cannot tell which definitions and files the tasks used: %v", readErr)
 	}
 	v.add(e.checkDefinitions(ctx, runs))
 	v.add(local.verdict)
@@ -58,7 +58,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	if len(e.plan.Uploads) > 0 {
 		v.add(found.judge(local, e.plan.SeemsToReplaceUpload(completed, children), e.plan.AllowClone))
 		if succeeded && err == nil && len(found.reports)+len(v.warnings) == 0 {
-			v.warn("no step confirmed that it saw your files; check which workspaces and subPaths the tasks mount, and that the controller is 0.6.0 or later")
+			v.warnf("no step confirmed that it saw your files; check which workspaces and subPaths the tasks mount, and that the controller is 0.6.0 or later")
 		}
 	}
 	if !succeeded || e.plan.AllowUntested {
@@ -115,12 +115,12 @@ func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
 		l.untested = append(l.untested, notCheckedOut(s, s.NotCheckedOut(ctx))...)
 		files, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
 		if err != nil {
-			l.warn("cannot tell whether a file has changed during the run: %v", err)
+			l.warnf("cannot tell whether a file has changed during the run: %v", err)
 		}
 		saved = append(saved, collect.Map(slices.DeleteFunc(files, isOwn), func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })...)
 	}
 	if len(saved) > 0 {
-		l.warn("%s changed during the run, so the run did not test that; run it again", collect.List(saved))
+		l.warnf("%s changed during the run, so the run did not test that; run it again", collect.List(saved))
 	}
 	l.subject = strings.TrimSuffix(l.subject+" in "+collect.List(parts), " in ")
 	return l

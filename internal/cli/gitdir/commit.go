@@ -16,8 +16,8 @@ import (
 
 const (
 	committer = "millrace run <millrace@localhost>"
-	message   = "chore: uncommitted changes" // a check of commit messages is likely to accept this form
-	rootTime  = "946684800"                  // 2000-01-01, for a commit without a parent; ZIP files cannot hold 1970
+	message   = "chore: uncommitted changes\n\nSigned-off-by: " + committer // a check of commit messages is likely to accept this form
+	rootTime  = "946684800"                                                 // 2000-01-01, for a commit without a parent; ZIP files cannot hold 1970
 )
 
 // A Commit is what the user would push after committing every file that git does not ignore.
@@ -25,6 +25,8 @@ type Commit struct {
 	ID   string // empty if the repository has neither a commit nor a file
 	Time string // in seconds; a generated commit has the time of its parent, so that its ID is reproducible
 	Head string // the user's HEAD, which equals ID if there are no changes; empty on an unborn branch
+	// Rebasing is true if a rebase has stopped, so that Head lacks some of the user's commits.
+	Rebasing bool
 
 	*state
 
@@ -35,9 +37,16 @@ type Commit struct {
 	submodules      map[string]*Commit // those that are checked out, and any other repository inside the work tree
 }
 
-// CommitChanges returns the commit for the repository whose top directory is workTree. It keeps new objects in the directory cache.
-// It leaves out the untracked files that match the pattern exclude.
-func CommitChanges(ctx context.Context, workTree, cache, exclude string) (*Commit, error) {
+// Options configure CommitChanges.
+type Options struct {
+	Cache      string // the directory for new objects and generated directories
+	Exclude    string // a pattern of untracked files to leave out
+	HideBranch bool   // put the commit on the branch that a run's guessed values name, as is always done for the default branch
+}
+
+// CommitChanges returns the commit for the repository whose top directory is workTree.
+func CommitChanges(ctx context.Context, workTree string, options Options) (*Commit, error) {
+	cache := options.Cache
 	s, err := readState(ctx, workTree)
 	if err != nil {
 		return nil, err
@@ -45,6 +54,9 @@ func CommitChanges(ctx context.Context, workTree, cache, exclude string) (*Commi
 	c := &Commit{
 		ID: s.head, Time: s.time, Head: s.head, state: s, workTree: workTree, cache: cache, maxCommits: MaxCommits, submodules: map[string]*Commit{},
 		newObjects: filepath.Join(cache, temporaryPrefix+digest(workTree+s.head)),
+		Rebasing: slices.ContainsFunc([]string{"rebase-merge", "rebase-apply"}, func(name string) bool {
+			return exists(filepath.Join(filepath.Dir(s.indexFile), name))
+		}),
 	}
 	tidy(cache, c.entryPrefix())
 	if err := cmp.Or(os.MkdirAll(c.newObjects, 0o700), os.Chtimes(c.newObjects, time.Now(), time.Now()),
@@ -57,7 +69,7 @@ func CommitChanges(ctx context.Context, workTree, cache, exclude string) (*Commi
 	}
 	defer func() { _ = os.RemoveAll(scratch) }() // if this fails, tidy deletes it later
 	st := c.newStager(scratch)
-	if err := st.stageAll(ctx, exclude); err != nil {
+	if err := st.stageAll(ctx, options); err != nil {
 		return nil, err
 	}
 	c.files = st.entries(ctx)
@@ -65,7 +77,7 @@ func CommitChanges(ctx context.Context, workTree, cache, exclude string) (*Commi
 		c.Time = cmp.Or(c.Time, rootTime)
 		c.ID = st.isolated.run(ctx, c.importStream(changes), "fast-import", "--quiet")
 	}
-	s.moveHead(c.ID)
+	s.moveHead(c.ID, options.HideBranch)
 	return c, cmp.Or(st.err, st.isolated.err)
 }
 
@@ -94,14 +106,15 @@ type stager struct {
 func (c *Commit) newStager(scratch string) *stager {
 	objects := "GIT_OBJECT_DIRECTORY=" + c.newObjects
 	st := &stager{runner: userRunner(c.workTree), commit: c, scratch: scratch, isolated: c.isolatedRunner(scratch, objects)}
-	settings := os.Getenv("GIT_CONFIG_PARAMETERS")
+	settings := []string{os.Getenv("GIT_CONFIG_PARAMETERS")}
 	for _, setting := range []string{ // the first four would write to the user's .git
 		"core.hooksPath=" + os.DevNull, "core.fsmonitor=", "core.splitIndex=false", "lfs.storage=" + filepath.Join(scratch, "lfs"),
 		"core.safecrlf=false", "core.ignoreStat=false", "core.looseCompression=1",
 	} {
-		settings += " '" + strings.ReplaceAll(setting, "'", `'\''`) + "'"
+		settings = append(settings, "'"+strings.ReplaceAll(setting, "'", `'\''`)+"'")
 	}
-	st.Env = append(st.Env, objects, "GIT_ALTERNATE_OBJECT_DIRECTORIES="+quote(c.objectsDir), "GIT_CONFIG_PARAMETERS="+strings.TrimSpace(settings))
+	st.Env = append(st.Env, objects, "GIT_ALTERNATE_OBJECT_DIRECTORIES="+quote(c.objectsDir),
+		"GIT_CONFIG_PARAMETERS="+strings.TrimSpace(strings.Join(settings, " ")))
 	st.err = cmp.Or(os.Mkdir(filepath.Join(scratch, "refs"), 0o700), os.WriteFile(filepath.Join(scratch, "HEAD"), []byte("ref: refs/heads/new\n"), 0o600),
 		os.WriteFile(filepath.Join(scratch, "config"), []byte(c.config), 0o600))
 	st.useCopyOf(c.indexFile, "index")
@@ -122,7 +135,7 @@ func (st *stager) entries(ctx context.Context) []indexEntry {
 	return parseIndex(st.run(ctx, "", "ls-files", "-z", "--stage", "-v"))
 }
 
-func (st *stager) stageAll(ctx context.Context, exclude string) error {
+func (st *stager) stageAll(ctx context.Context, options Options) error {
 	repositories := st.revealHiddenChanges(ctx)
 	var deleted, changed []string
 	for pair := range slices.Chunk(split(st.run(ctx, "", "diff-files", "-z", "--name-status", "--no-renames", "--ignore-submodules=dirty")), 2) {
@@ -133,7 +146,7 @@ func (st *stager) stageAll(ctx context.Context, exclude string) error {
 		}
 	}
 	st.runFor(ctx, deleted, "update-index", "-z", "--force-remove", "--stdin")
-	for _, name := range split(st.run(ctx, "", "ls-files", "-z", "--others", "--exclude-standard", "--exclude="+exclude)) {
+	for _, name := range split(st.run(ctx, "", "ls-files", "-z", "--others", "--exclude-standard", "--exclude="+options.Exclude)) {
 		if dir, isRepository := strings.CutSuffix(name, "/"); isRepository {
 			repositories[dir] = true
 		} else {
@@ -143,7 +156,7 @@ func (st *stager) stageAll(ctx context.Context, exclude string) error {
 	st.stageFiles(ctx, changed)
 	var links []string
 	for _, name := range slices.Sorted(maps.Keys(repositories)) {
-		inner, err := CommitChanges(ctx, filepath.Join(st.commit.workTree, name), st.commit.cache, exclude)
+		inner, err := CommitChanges(ctx, filepath.Join(st.commit.workTree, name), options)
 		if err != nil {
 			return err
 		} else if inner.ID != "" {

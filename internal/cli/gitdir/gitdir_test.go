@@ -36,7 +36,7 @@ func isolateGit(t *testing.T) {
 // upload returns a clone of workTree in which git has checked out every file.
 func upload(t *testing.T, workTree, cache string, maxCommits int) (string, *Clone) {
 	t.Helper()
-	commit, err := CommitChanges(t.Context(), workTree, cache, "none")
+	commit, err := CommitChanges(t.Context(), workTree, Options{Cache: cache})
 	require.NoError(t, err)
 	commit.maxCommits = maxCommits
 	clone, err := commit.Clone(t.Context(), nil)
@@ -160,7 +160,7 @@ func TestSubdirectoryIsRejected(t *testing.T) {
 	local := t.TempDir()
 	shell(t, local, "git init -q; mkdir -p sub/.git")
 	cache := t.TempDir()
-	if _, err := CommitChanges(t.Context(), local+"/sub", cache, "none"); err == nil || !strings.Contains(err.Error(), "is not the top directory") {
+	if _, err := CommitChanges(t.Context(), local+"/sub", Options{Cache: cache}); err == nil || !strings.Contains(err.Error(), "is not the top directory") {
 		t.Errorf("got %v", err)
 	}
 	if entries, _ := os.ReadDir(cache); len(entries) > 0 {

@@ -57,16 +57,16 @@ func objectSizes(ctx context.Context, git *runner, entries []indexEntry) (sizes 
 func encodeIndex(entries []indexEntry, isSHA256 bool, stat func(name string) uploads.Entry) []byte {
 	const maxNameLength, extended, skipWorktree = 0xfff, 0x4000, 0x4000
 	put := binary.BigEndian
-	index := put.AppendUint32([]byte("DIRC\x00\x00\x00\x02"), uint32(len(entries))) //nolint:gosec // git has listed them
+	index := put.AppendUint32([]byte("DIRC\x00\x00\x00\x02"), uint32(len(entries)))
 	for _, e := range entries {
 		start, file := len(index), stat(e.name)
 		mode, _ := strconv.ParseInt(e.mode, 8, 64)
 		// These are ctime, mtime, each with nanoseconds, and then device, inode, mode, user, group and size.
 		for _, field := range []int64{0, 0, file.ModTime().Unix(), 0, 0, 0, mode, 0, 0, file.Size + int64(len(file.Link))} {
-			index = put.AppendUint32(index, uint32(field)) //nolint:gosec // git truncates them too
+			index = put.AppendUint32(index, uint32(field))
 		}
 		index, _ = hex.AppendDecode(index, []byte(e.id))
-		if flags := uint16(min(len(e.name), maxNameLength)); e.skipWorktree { //nolint:gosec // at most maxNameLength
+		if flags := uint16(min(len(e.name), maxNameLength)); e.skipWorktree {
 			index = put.AppendUint16(put.AppendUint16(index, flags|extended), skipWorktree)
 			index[7] = 3 // the version that has extended flags
 		} else {

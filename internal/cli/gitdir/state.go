@@ -89,14 +89,14 @@ func (s *state) readRefs(ctx context.Context, git *runner) {
 
 // moveHead makes commit the tip of the current branch. A pull request cannot come from the default branch, so HEAD leaves that one.
 // It also adds the branches that the run's guessed values name.
-func (s *state) moveHead(commit string) {
+func (s *state) moveHead(commit string, hideBranch bool) {
 	const heads, origin = "refs/heads/", "refs/remotes/origin/"
 	branch := strings.TrimPrefix(s.symrefs["HEAD"], heads)
 	local := git.Checkout{Branch: branch}.LocalBranch()
 	if s.usersHead, s.head = s.head, commit; commit == "" {
 		return
 	}
-	if branch == "main" || branch == "master" || origin+branch == s.symrefs[originHead] {
+	if hideBranch || branch == "main" || branch == "master" || origin+branch == s.symrefs[originHead] {
 		branch, s.symrefs["HEAD"] = local, heads+local
 	}
 	s.branches[heads+local], s.branches[heads+cmp.Or(branch, local)] = commit, commit

@@ -82,9 +82,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	position, retry, pollDelay := logPosition{}, p.newRetrier(), backoff(0)
 	rechecking, complete, scheduling := false, false, schedulingWait{since: time.Now()}
 	write, closeLog := p.openStep(key.Name, label+c.logPrefix)
-	if p.OmitFailures {
-		write = withoutConsequences(write)
-	}
+	write = p.withoutConsequences(write)
 	defer func() {
 		position.flushPartial(write)
 		closeLog(c.failed(run, attempt))
@@ -132,10 +130,10 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 	}
 }
 
-// withoutConsequences drops the entrypoint's line about a step that did not start because the task had already failed.
-func withoutConsequences(write func(text string) error) func(text string) error {
+// withoutConsequences applies Config.OmitFailures to the entrypoint's line about a step that did not start because the task had already failed.
+func (p *logPrinter) withoutConsequences(write func(text string) error) func(text string) error {
 	return func(text string) error {
-		if strings.HasPrefix(text, NotStartedMessage) &&
+		if p.OmitFailures && strings.HasPrefix(text, NotStartedMessage) &&
 			(strings.HasSuffix(text, "because a previous step failed") || strings.HasSuffix(text, "stopped while waiting: terminated")) {
 			return nil
 		}

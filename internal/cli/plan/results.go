@@ -166,15 +166,15 @@ func (s *resultSupplier) assign(byFlag map[string]*wantedResult, assignments []s
 		seen[flag] = true
 		var err error
 		dot := strings.LastIndex(flag, ".")
-		if w := byFlag[flag]; w != nil {
-			err = w.set(s.declaration(w, text), text)
-		} else if w := byFlag[flag[:dot]]; w != nil && s.declaration(w, "{").Type == crds.ParamTypeObject {
-			err = w.setKeys(s.declaration(w, "{"), map[string]string{flag[dot+1:]: text})
-		} else if len(s.Failed) > 0 { // the user passes the same flags as before, but the task that needs this result may have passed
-			continue
-		} else if len(byFlag) > 0 {
+		switch whole, object := byFlag[flag], byFlag[flag[:dot]]; {
+		case whole != nil:
+			err = whole.set(s.declaration(whole, text), text)
+		case object != nil && s.declaration(object, "{").Type == crds.ParamTypeObject:
+			err = object.setKeys(s.declaration(object, "{"), map[string]string{flag[dot+1:]: text})
+		case len(s.Failed) > 0: // the user passes the same flags as before, but the task that needs this result may have passed
+		case len(byFlag) > 0:
 			err = fmt.Errorf("the run needs no such result from a task that is left out; use %s", strings.Join(slices.Sorted(maps.Keys(byFlag)), ", "))
-		} else {
+		default:
 			err = errors.New("the run needs no result from the tasks that are left out; remove the flag")
 		}
 		if err != nil {

@@ -44,6 +44,7 @@ type substitution struct {
 	stepResults  map[string]constants // the values of the $(steps.STEP.results.NAME) of those steps
 	lostResults  map[string]bool      // the task results that those steps write, as TASK.NAME
 	params       map[string]string    // values for the params that name the clone's URL and revision
+	revisions    map[string]bool      // the revisions that the replaced clones would have fetched
 	uploads      map[string]string    // the subdirectory that receives the working tree, by workspace
 	cloneTargets map[string]bool      // the workspaces that other repositories are cloned into
 
@@ -62,6 +63,7 @@ func newSubstitution(c git.Checkout) *substitution {
 	return &substitution{
 		facts: facts, tasksLeftOut: map[string]bool{}, steps: map[string][]int{}, stepNames: map[string][]string{}, stepResults: map[string]constants{},
 		lostResults: map[string]bool{}, params: map[string]string{}, uploads: map[string]string{}, cloneTargets: map[string]bool{},
+		revisions: map[string]bool{},
 	}
 }
 
@@ -232,7 +234,10 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	e.missing, e.plan.Warnings = append(e.missing, s.problems...), append(e.plan.Warnings, s.warnings...)
 	for _, p := range d.params {
 		value := cmp.Or(s.facts.value(p.Name), s.params[p.Name])
-		if value != "" && p.Default == nil && !runspec.HasParam(*params, p.Name) && defaulting.ParamType(p) == crds.ParamTypeString && len(p.Enum) == 0 {
+		if value == "" || runspec.HasParam(*params, p.Name) || defaulting.ParamType(p) != crds.ParamTypeString || len(p.Enum) > 0 {
+			continue
+		}
+		if p.Default == nil || e.defaultNamesOtherFiles(p) {
 			*params = append(*params, crds.Param{Name: p.Name, Value: crds.NewString(value)})
 			appendOnce(&s.supplied, "-p "+p.Name+"="+value)
 		}
@@ -257,6 +262,23 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 			}
 		}
 	}
+}
+
+// defaultNamesOtherFiles reports whether a param's default is the revision of the replaced clone, or a branch that a guard depends on.
+// Such a default, as in branch=main, would describe the user's files as something that may be released.
+func (e *embedder) defaultNamesOtherFiles(p crds.ParamSpec) (found bool) {
+	name := normalize(p.Name)
+	if (branchName.MatchString(name) || commitName.MatchString(name)) && e.plan.args.substitution.revisions[p.Default.StringVal] {
+		return true
+	}
+	if branchName.MatchString(name) {
+		runspec.EachObject(runspec.Tree(e.plan.Run), "", func(at string, fields map[string]any) {
+			found = found || strings.HasSuffix(at, ".when") && slices.ContainsFunc(reference.Spellings("params", p.Name), func(variable string) bool {
+				return mentions(fields, "$("+variable+")")
+			})
+		})
+	}
+	return found
 }
 
 // summarize returns at most two lines for Plan.Summary. fromCheckout holds the placeholders that git has supplied, as NAME=VALUE.

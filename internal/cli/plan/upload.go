@@ -68,7 +68,10 @@ func (p *planner) upload(f fetch) error {
 		s.Into, s.Options = dir, s.Options+",into="+dir
 	}
 	if tree.Commit != nil && s.Dir == tree.Dir && !strings.Contains(s.Options, ",git=") {
-		s.Git, s.Commit, s.Options = true, tree.Commit, s.Options+",git=true"
+		s.Git, s.Options = true, s.Options+",git=true"
+	}
+	if s.Git && tree.Commit != nil && s.Root == tree.Root { // the guessed values name that commit and its branch
+		s.Commit = tree.Commit
 	}
 	p.uploads[f.workspace] = f.dir
 	return nil

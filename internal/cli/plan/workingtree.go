@@ -119,6 +119,7 @@ func (p *planner) leaveOut(f fetch) {
 	t, task := f.task, path.Join(f.task.path...)
 	p.noteParam(f.url, p.facts.url)
 	p.noteParam(f.revision, p.facts.commit)
+	p.revisions[f.revision] = f.revision != ""
 	if _, known := p.isOwn(f.url); p.facts.url == "" && !known && git.WebURL(f.url) != nil && !strings.ContainsAny(f.url, "$@") {
 		p.facts.url = f.url
 	}

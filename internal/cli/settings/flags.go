@@ -50,7 +50,7 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 			"TASK.status and TASK.reason supply those variables; repeatable")
 	flags.StringArrayVar(&f.Placeholders, "placeholder", nil,
 		"replace {{ NAME }} in the files, as NAME=VALUE; in a Pipelines-as-Code run, revision, repo_url, source_url, repo_owner, repo_name, "+
-			"source_branch, target_branch and git_tag default to those of a pull request from your files, and target_namespace to -n; repeatable")
+			"source_branch, target_branch, git_tag and event_type default to those of a pull request from your files, and target_namespace to -n; repeatable")
 	flags.StringVar(&f.ServiceAccount, "service-account", "", "ServiceAccount of the run; a task keeps one that taskRunSpecs sets")
 	flags.StringSliceVar(&f.DisabledRules, "disable", nil, "lint rules to switch off, separated by commas")
 	flags.BoolVar(&f.DryRun, "dry-run", false, "print the run, without contacting the cluster")

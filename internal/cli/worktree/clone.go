@@ -19,11 +19,12 @@ import (
 
 // This file implements git=true, with which the steps get a clean checkout of a commit of the user's files.
 
-func commitChanges(root string) (*gitdir.Commit, error) {
+func commitChanges(root string, hideBranch bool) (*gitdir.Commit, error) {
 	if CacheDir() == os.TempDir() { // other users could read or replace the files there
 		return nil, errors.New("git=true needs a cache directory; set HOME or XDG_CACHE_HOME to a writable directory")
 	}
-	commit, err := gitdir.CommitChanges(context.Background(), root, filepath.Join(CacheDir(), "git"), BackupName)
+	options := gitdir.Options{Cache: filepath.Join(CacheDir(), "git"), Exclude: BackupName, HideBranch: hideBranch}
+	commit, err := gitdir.CommitChanges(context.Background(), root, options)
 	if err != nil {
 		return nil, fmt.Errorf("prepare .git: %w; to upload without it, use git=false", err)
 	}

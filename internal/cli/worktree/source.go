@@ -32,7 +32,7 @@ type Source struct {
 	IsRepository bool           // Root is the top directory of a git repository
 	Tree         *uploads.Tree  // the files that Dir held when the flag was parsed
 	Commit       *gitdir.Commit // the commit of those files; set if Git is true, and by ParseWorkingTree
-	Warnings     []string       // about ignore rules that do not apply
+	Warnings     []string       // such as about ignore rules that do not apply
 
 	listedAt time.Time // before Tree and Commit were made
 }
@@ -48,7 +48,7 @@ func ParseSource(workspace, value string) (Source, error) {
 // because the plan needs the commit's ID.
 func ParseWorkingTree(dir string) (Source, error) { return parseSource("", dir, true) }
 
-func parseSource(workspace, value string, commit bool) (Source, error) {
+func parseSource(workspace, value string, replacesClone bool) (Source, error) {
 	s := Source{Workspace: workspace, Dir: value, Into: "."}
 	// A directory's name may contain a comma. So strip one ",option" at a time from the end, and stop as soon as the remaining path exists.
 	for _, err := os.Stat(s.Dir); err != nil; _, err = os.Stat(s.Dir) {
@@ -78,11 +78,13 @@ func parseSource(workspace, value string, commit bool) (Source, error) {
 	}
 	var committing sync.WaitGroup
 	var commitErr error
-	if s.listedAt = time.Now(); s.IsRepository && (s.Git || commit) {
-		committing.Go(func() { s.Commit, commitErr = commitChanges(s.Root) })
+	if s.listedAt = time.Now(); s.IsRepository && (s.Git || replacesClone) {
+		committing.Go(func() { s.Commit, commitErr = commitChanges(s.Root, replacesClone) })
 	}
 	s.Tree, s.Warnings, err = Scan(s.Dir, s.Credentials)
-	committing.Wait()
+	if committing.Wait(); s.Commit != nil && s.Commit.Rebasing {
+		s.Warnings = append(s.Warnings, "a rebase is in progress, so the run lacks the commits that git has not applied yet; run again after the rebase")
+	}
 	return s, cmp.Or(err, commitErr)
 }
 
