@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/describe"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
@@ -141,4 +142,25 @@ func TestOutputPageHasEveryJSONField(t *testing.T) {
 		}
 	}
 	check(reflect.TypeFor[describe.Summary]())
+}
+
+func TestListSuggestsThePipelineFlagForAnArgument(t *testing.T) {
+	code, _, errOut := runCLI(t, nil, "list", "ci")
+	require.Equal(t, code, exitUsage)
+	require.Contains(t, errOut, "pass --pipeline ci")
+}
+
+func TestJSONAndYAMLHideSecretsInResults(t *testing.T) {
+	l := newLoop(t, localTask)
+	status := fmt.Sprintf(`status: {conditions: [{type: Succeeded, status: "True"}], annotations: {millrace.dev/secret-marks: %q},
+  results: [{name: s, value: "is hunter22"}, {name: a, value: [hunter22]}, {name: o, value: {k: hunter22}}]}`, secretmarks.Of("hunter22").String())
+	reconcileNewRuns(l.server, "taskruns", status)
+	l.server.Apply("pipelineruns/team/p", status)
+	for _, format := range []string{"json", "yaml"} {
+		for _, args := range []string{"run", "list", "describe p"} {
+			_, out, errOut := runCLI(t, l.env, append(strings.Fields(args), "-o", format, "--kubeconfig", l.kubeconfig)...)
+			require.Contains(t, out, "is ***")
+			requireAbsent(t, out+errOut, "hunter22")
+		}
+	}
 }

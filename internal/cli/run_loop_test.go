@@ -132,13 +132,42 @@ func TestFailedSelectsWhatHasNotPassedSince(t *testing.T) {
 
 	l.complete(l.start(), "PipelineRunTimeout", "build Succeeded", "lint TaskRunCancelled")
 	l.expect("lint", "selected only lint\n", "--failed")
-	l.complete(l.start(), "Cancelled", "build Succeeded", "lint Succeeded", "publish TaskRunCancelled")
+	l.complete(l.start(), "Cancelled", "build Succeeded", "lint Succeeded", "publish TaskRunCancelled", "notify Succeeded")
 	l.expect("", "(cancelled); nothing was started", "--failed")
 	run = l.start()
 	l.complete(run, "Succeeded", "build Succeeded")
 	l.expect("", "no task failed in your last run", "--failed")
 	l.server.Delete("pipelineruns/team/" + run.Name)
 	l.expect("", "has been deleted", "--failed")
+}
+
+func TestFailureCountsUntilItsTaskHasPassed(t *testing.T) {
+	l := newLoop(t, loopPipeline)
+	l.complete(l.start(), "Failed", "build Succeeded", "lint Failed", "test Failed 3.13")
+	l.complete(l.start("--skip=lint", "--skip=test[python=3.13]"), "Succeeded", "build Succeeded", "test Succeeded 3.12")
+	l.complete(l.start(), "Cancelled", "build TaskRunCancelled", "lint TaskRunCancelled")
+	l.expect("build lint test[python=3.13]", "", "--failed")
+
+	l.write(".tekton/ci.yaml", strings.ReplaceAll(loopPipeline, "lint", "vet"))
+	l.complete(l.start("-p", "pythons=3.14"), "Succeeded", "build Succeeded", "vet Succeeded", "test Succeeded 3.14")
+	l.expect("", "no task failed in your last run", "--failed")
+}
+
+func TestFailedNamesNoCombinationThatSkipLeavesOut(t *testing.T) {
+	l := newLoop(t, strings.Replace(strings.Replace(loopPipeline, "params: [{name: python}]", "params: [{name: python}, {name: os}]", 1),
+		"matrix: {params: [", "matrix: {params: [{name: os, value: [mac]}, ", 1))
+	run := l.start()
+	l.complete(run, "Failed", "build Succeeded", "test Failed", "test Failed")
+	for i, python := range []string{"3.12", "3.13"} {
+		l.server.Apply(fmt.Sprintf("taskruns/team/%s-%d", run.Name, i+1), `spec: {params: [{name: os, value: mac}, {name: python, value: "`+python+`"}]}`)
+	}
+	l.expect("build test[os=mac python=3.12]", "selected only test[os=mac python=3.12], after build\n", "--failed", "--skip=test[python=3.13]")
+}
+
+func TestUnquotedCombinationGetsAdvice(t *testing.T) {
+	l := newLoop(t, loopPipeline)
+	l.expect("", "put quotes around it: --only 'test[os=linux py=3.13]'", "--only", "test[os=linux", "py=3.13]")
+	l.expect("", "put quotes around it: --skip 'test[a=1 b=2 c=3]'", "ci", "--skip", "test[a=1", "b=2", "c=3]")
 }
 
 func TestFailedRepeatsAFailedTaskRunAndIsNotSaved(t *testing.T) {

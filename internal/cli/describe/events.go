@@ -49,22 +49,12 @@ func (c *client) fetchEvents(ctx context.Context, snap *snapshot, namespace stri
 	}
 }
 
-// mayHaveWaitedForProbe reports whether a TaskRun timed out before its first step completed, and has a sidecar whose probe can delay that step.
+// mayHaveWaitedForProbe reports whether a TaskRun was stopped before its first step completed, and has a sidecar whose probe can delay that step.
 func mayHaveWaitedForProbe(run *crds.TaskRun) bool {
 	status := run.Status
-	timedOut := run.Succeeded().Reason == string(crds.TaskRunReasonTimedOut) || run.IsFailed() && crds.CancelledByTimeout(run.Spec.StatusMessage)
-	return timedOut && status.TaskSpec != nil && len(status.Steps) > 0 && (status.Steps[0].Terminated == nil || status.Steps[0].Terminated.ContainerID == "") &&
+	stopped := run.Succeeded().Reason == string(crds.TaskRunReasonTimedOut) || run.IsFailed() && run.IsCancelled()
+	return stopped && status.TaskSpec != nil && len(status.Steps) > 0 && (status.Steps[0].Terminated == nil || status.Steps[0].Terminated.ContainerID == "") &&
 		slices.ContainsFunc(status.TaskSpec.Sidecars, func(s crds.Sidecar) bool { return s.ReadinessProbe != nil || s.StartupProbe != nil })
-}
-
-// probeError returns the last error of a probe of the container whose name starts with prefix, or "".
-func probeError(events []corev1.Event, prefix string) string {
-	for _, event := range slices.Backward(events) {
-		if event.Reason == "Unhealthy" && strings.Contains(event.InvolvedObject.FieldPath, "{"+prefix) {
-			return strings.TrimSpace(event.Message)
-		}
-	}
-	return ""
 }
 
 // startActivity returns what the kubelet is doing to start a pod, or "".

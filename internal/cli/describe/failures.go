@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
 )
 
@@ -28,14 +26,9 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 		blameStep(t.Steps, step)
 		return f
 	}
-	kept := tr.Status.Annotations[crds.StatusFailedLog]
-	hasOutput := kept != "" && !strings.HasPrefix(kept, logs.NotStartedMessage)
-	if mayHaveWaitedForProbe(tr) && !hasOutput && (pod == nil || pod.Annotations[crds.AnnotationReady] == "") {
-		// Without the pod, nothing shows whether the first step had started.
-		if problem := probeError(b.events[f.Pod], "sidecar-"); problem != "" {
-			t.Detail = "last error of a sidecar's probe: " + problem
-			return f
-		}
+	if f.probe = b.blockingProbe(tr); f.probe != nil {
+		t.Detail = "sidecar " + f.probe.sidecar + " was not ready: " + f.probe.problem
+		return f
 	}
 	if f.Container = failedHelper(t, tr, pod); f.Container == "" {
 		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.State == Failed }); i >= 0 {
@@ -43,7 +36,7 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 		}
 	}
 	if f.Container == tr.Status.Annotations[crds.StatusFailedContainer] {
-		f.keptLog = kept
+		f.keptLog = tr.Status.Annotations[crds.StatusFailedLog]
 	}
 	if f.Container != "" && pod == nil && b.podsListed {
 		f.LogError = podDeleted

@@ -70,7 +70,7 @@ func lostLogHints(s *Summary, snap *snapshot) []string {
 	var tasks []string
 	walkWithRoot(s.Task, s.Name, func(path string, t *Task) {
 		if slices.ContainsFunc(t.stoppedPods, deleted) {
-			tasks = append(tasks, path)
+			tasks = append(tasks, `"`+path+`"`)
 		}
 	})
 	if len(tasks) == 0 {

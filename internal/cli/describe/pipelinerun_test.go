@@ -148,7 +148,7 @@ func TestHintNamesTheSettingThatKeepsTheLogOfAStoppedTask(t *testing.T) {
 		for run, task := range map[string]string{"run": "a", "run-a": "run-a"} {
 			var want []string
 			if test.hint {
-				want = []string{fmt.Sprintf("A timeout or cancellation deleted the pod and log of %s. "+
+				want = []string{fmt.Sprintf("A timeout or cancellation deleted the pod and log of %q. "+
 					`To keep them in later runs, set keep-pod-on-cancel: "true" in the feature-flags ConfigMap.`, task)}
 			}
 			if got := c.summary(run, 100).Hints; !slices.Equal(got, want) {

@@ -364,18 +364,26 @@ func (r *renderer) failures() []string {
 	return paragraphs(all...)
 }
 
-func (r *renderer) failure(f *Failure) []string {
-	style, title := styleOf(Failed), plain(f.Task)+" failed"
-	if f.Step != "" {
+func failureTitle(f *Failure) string {
+	title := plain(f.Task) + " failed"
+	switch sidecar, inSidecar := strings.CutPrefix(f.Container, "sidecar-"); {
+	case f.probe != nil:
+		title += " while waiting for sidecar " + plain(f.probe.sidecar)
+	case f.Step != "":
 		title += " in step " + plain(f.Step)
-	} else if sidecar, ok := strings.CutPrefix(f.Container, "sidecar-"); ok {
+	case inSidecar:
 		title += " in sidecar " + plain(sidecar)
-	} else if f.Container != "" {
+	case f.Container != "":
 		title += " in init container " + plain(f.Container)
 	}
 	if f.ExitCode != nil && *f.ExitCode != 0 { // a step fails with 0 if the kernel killed one of its other processes for lack of memory
 		title += fmt.Sprintf(" with exit code %d", *f.ExitCode)
 	}
+	return title
+}
+
+func (r *renderer) failure(f *Failure) []string {
+	style, title := styleOf(Failed), failureTitle(f)
 	if f.Ignored {
 		style, title = styleOf(Ignored), title+" (ignored)"
 	}
@@ -385,6 +393,9 @@ func (r *renderer) failure(f *Failure) []string {
 	}
 	if r.hint != nil && r.hint(f.Message) != "" { // never wrapped, so that it can be copied
 		lines = append(lines, "  "+r.paint(yellow, plain(r.hint(f.Message))))
+	}
+	if f.probe != nil {
+		lines = append(lines, r.paint(dim, "  The probe's errors: "+plain(eventsCommand(r.Namespace, f.Pod)+" "+r.clusterFlags)))
 	}
 	for _, line := range f.Log {
 		for line = truncate(terminal.LogLine(line, false), maxLogColumns); ; {

@@ -23,7 +23,7 @@ func (r *renderer) resultList() []string {
 	lines := []string{r.paint(bold, "Results:")}
 	for _, result := range r.Results {
 		label := "  " + plain(result.Name) + ":"
-		value, block := resultLines(withoutSecrets(result.Value, r.secrets))
+		value, block := resultLines(result.Value)
 		if !block && columns(label+" "+value[0]) <= r.width {
 			lines = append(lines, label+" "+value[0])
 			continue

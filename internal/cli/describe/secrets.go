@@ -24,9 +24,16 @@ func secretsOf(snap *snapshot) secretmarks.Set {
 	return secretmarks.Parse(all...)
 }
 
-// hideSecrets hides them in each text of the tree that can quote a result. The results themselves keep their values for -o json.
+// hideSecrets hides them in the results of the tree, and in each text that can quote a result.
 func (t *Task) hideSecrets(secrets secretmarks.Set) {
 	t.Name, t.DisplayName, t.Message, t.Detail = secrets.Hide(t.Name), secrets.Hide(t.DisplayName), secrets.Hide(t.Message), secrets.Hide(t.Detail)
+	t.results = slices.Clone(t.results)
+	for i, result := range t.results {
+		t.results[i].Value = withoutSecrets(result.Value, secrets)
+	}
+	if t.failure != nil {
+		t.failure.Message = secrets.Hide(t.failure.Message)
+	}
 	t.When = slices.Clone(t.When)
 	for i, when := range t.When {
 		t.When[i].Input, t.When[i].CEL, t.When[i].Values = secrets.Hide(when.Input), secrets.Hide(when.CEL), collect.Map(when.Values, secrets.Hide)

@@ -41,7 +41,6 @@ type Summary struct {
 	Hints    []string `json:"hints,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 
-	secrets    secretmarks.Set
 	cacheNotes []string
 	startDelay string // how the run spent the time before StartTime, such as "in the queue"; empty if the table shows it
 	uploading  bool   // this process is uploading the run's files; only Live sets it
@@ -164,6 +163,7 @@ type Failure struct {
 
 	at      time.Time
 	keptLog string
+	probe   *probeFailure // set if the steps were still waiting for a sidecar
 }
 
 // A builder indexes a snapshot while summarize builds the tree.
@@ -203,8 +203,8 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	}
 	s.Namespace, s.Name, s.UID, s.Done = run.GetNamespace(), run.GetName(), string(run.GetUID()), s.State.done()
 	s.Overview, s.startDelay = overviewOf(run, s.Task), startDelay(run)
-	if s.secrets = b.secrets; len(s.secrets) > 0 {
-		s.hideSecrets(s.secrets)
+	if len(b.secrets) > 0 {
+		s.hideSecrets(b.secrets)
 	}
 	s.CriticalPath = markCriticalPath(s.Task, "")
 	s.Failures = collectFailures(s.Task)

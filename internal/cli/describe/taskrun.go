@@ -106,6 +106,9 @@ func (b *builder) addAttempt(t *Task, tr *crds.TaskRun, attempt crds.TaskRunStat
 	}
 	pod := b.pods[attempt.PodName]
 	commandStart := firstCommandStart(tr, attempt, pod)
+	if attempt.PodName == tr.Status.PodName && b.blockingProbe(tr) != nil {
+		commandStart = time.Time{} // the status has only the start of the step's container
+	}
 
 	// An adopted pod is older than its TaskRun. The task did not wait for that part of its start.
 	scheduled := scheduledAt(attempt, pod)
@@ -269,7 +272,7 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event)
 		return Running, t.stepsDetail(pod)
 	case phase == PodStart:
 		if name := startedUnreadySidecar(tr, pod); name != "" {
-			return Starting, t.sidecarDetail(name, pod, events)
+			return Starting, t.sidecarDetail(name, tr, pod, events)
 		}
 		return Starting, startDetail(t, tr, startActivity(pod, events))
 	case pod != nil:

@@ -68,8 +68,8 @@ func (t *Task) waitsFor(patience time.Duration, detail string) string {
 	return detail
 }
 
-// sidecarDetail says that the steps wait for a sidecar, and quotes the error of its probe.
-func (t *Task) sidecarDetail(name string, pod *corev1.Pod, events []corev1.Event) string {
+// sidecarDetail says that the steps wait for a sidecar, and why its probe fails.
+func (t *Task) sidecarDetail(name string, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event) string {
 	patience := logs.ShortWait
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if probe := cmp.Or(c.StartupProbe, c.ReadinessProbe); probe != nil && c.Name == "sidecar-"+name { // the first probe often comes too early
@@ -77,11 +77,15 @@ func (t *Task) sidecarDetail(name string, pod *corev1.Pod, events []corev1.Event
 		}
 	}
 	detail := t.waitsFor(patience, "waiting for sidecar "+name+" to be ready")
-	problem := probeError(events, "sidecar-"+name+"}")
-	if problem != "" {
-		t.wait.cause += ", whose probe fails" // the error itself may be different each time
+	f := lastProbeFailure(tr, events, name)
+	if f == nil {
+		return detail
 	}
-	return joinNonEmpty(": ", detail, problem)
+	t.wait.cause += ", whose probe fails" // the error itself may be different each time
+	if detail += ": " + f.problem; !f.quoted {
+		detail += "; to see why, run " + eventsCommand(tr.Namespace, pod.Name)
+	}
+	return detail
 }
 
 // stepsDetail names the running step, or says why a TaskRun is unfinished after its last step.

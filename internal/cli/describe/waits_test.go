@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/crds"
 	"millrace/test/util/require"
 )
 
@@ -54,17 +53,6 @@ func TestWaitsThatNoConditionShowsAreExplained(t *testing.T) {
 		}
 		require.Equal(t, strings.Join(got, "\n"), want)
 	}
-}
-
-func TestTimeoutBehindAnUnreadySidecarQuotesTheProbeAndNamesNoStep(t *testing.T) {
-	c := newCluster(t)
-	f := c.pipelineRun("run", `{tasks: [{name: a}]}`).task("a", 0).scheduled(0).ran(3, 40, 1).reports("False", "TaskRunTimeout", "").podDeleted()
-	f.Status.Steps[0].Terminated.ContainerID = ""
-	f.Status.TaskSpec = &crds.TaskSpec{Sidecars: []crds.Sidecar{{Name: "db", ReadinessProbe: &corev1.Probe{}}}}
-	c.failProbe()
-	s := c.summary("run", 100)
-	require.Contains(t, s.Tasks[0].Detail, refused)
-	require.Equal(t, s.Failures[0].Step, "")
 }
 
 func TestFailureNamesTheContainerThatCausedIt(t *testing.T) {

@@ -31,11 +31,17 @@ const (
 	maxAge  = 30 * 24 * time.Hour // removes the records of files that no longer exist
 )
 
-// A History lists the latest run of one definition in one namespace, and the later runs of only some of its tasks.
+// These are the scopes of a run.
+const (
+	allTasks  = "all"
+	someTasks = "some" // --only, --skip or --failed has left out tasks
+)
+
+// A History lists the latest runs of one definition in one namespace.
 type History struct {
 	client *cluster.Client
 	target *lint.Object
-	file   string // has a line "KIND NAME UID" for each run, oldest first; "" if the user has no cache directory
+	file   string // has a line "KIND NAME UID SCOPE" for each run, oldest first; "" if the user has no cache directory
 }
 
 // Of returns the history of the object that the user runs.
@@ -53,22 +59,28 @@ func Of(client *cluster.Client, target *lint.Object) History {
 
 func (h History) lines() []string {
 	text, _ := os.ReadFile(h.file) // without a record, there is no earlier run
-	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return len(strings.Fields(line)) != 3 })
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return len(strings.Fields(line)) != 4 })
 }
 
-// Add records a run. partial means that --only or --failed has selected its tasks, so the failures of the other tasks still count.
+func hasAllTasks(line string) bool { return strings.HasSuffix(line, " "+allTasks) }
+
+// Add records a run. partial means that a flag has left out some of its tasks.
 func (h History) Add(run runspec.Run, partial bool) error {
 	if h.file == "" {
 		return nil
 	}
-	var lines []string
+	lines, scope := h.lines(), allTasks
 	if partial {
-		lines = h.lines()
+		scope = someTasks
 	}
-	if len(lines) >= maxRuns { // keep the first run, which is the only one with all tasks
-		lines = slices.Delete(lines, 1, 2)
+	lines = append(lines, fmt.Sprintf("%s %s %s %s", runspec.Kind(run), run.GetName(), run.GetUID(), scope))
+	if len(lines) > maxRuns {
+		oldest := 0
+		if hasAllTasks(lines[0]) && !slices.ContainsFunc(lines[1:], hasAllTasks) { // keep the only run with all tasks
+			oldest = 1
+		}
+		lines = slices.Delete(lines, oldest, oldest+1)
 	}
-	lines = append(lines, fmt.Sprintf("%s %s %s\n", runspec.Kind(run), run.GetName(), run.GetUID()))
 	dir := filepath.Dir(h.file)
 	records, _ := os.ReadDir(dir) // the directory may not exist yet
 	for _, record := range records {
@@ -82,20 +94,16 @@ func (h History) Add(run runspec.Run, partial bool) error {
 // Failed returns the names of the tasks and matrix combinations that have failed, and have not passed since. It returns no names for a
 // failed TaskRun. If there is nothing to run again, it returns an error that says why.
 func (h History) Failed(ctx context.Context) (failed []string, _ error) {
+	runs, err := h.read(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var last *describe.Summary
-	lines := h.lines()
-	for i, line := range lines {
-		words := strings.Fields(line)
-		run, err := describe.Read(ctx, h.client.API, describe.Target{Kind: words[0], Namespace: h.client.Namespace, Name: words[1]})
-		switch gone := apierrors.IsNotFound(err) || err == nil && run.UID != words[2]; {
-		case gone && i == len(lines)-1:
-			return nil, refuse("your last run, %s %s, has been deleted", words[0], words[1])
-		case gone:
-		case err != nil:
-			return nil, fmt.Errorf("--failed: %w", err)
-		default:
-			last, failed = run, update(failed, run)
+	for _, run := range slices.Backward(runs) {
+		if run.full {
+			failed = slices.DeleteFunc(failed, run.supersedes)
 		}
+		last, failed = run.Summary, update(failed, run.Summary)
 	}
 	switch {
 	case last == nil:
@@ -103,11 +111,53 @@ func (h History) Failed(ctx context.Context) (failed []string, _ error) {
 	case !last.Done:
 		return nil, command.InputError{Err: fmt.Errorf("--failed: your last run has not completed; wait for it, or run millrace cancel %s/%s %s",
 			strings.ToLower(last.Kind), last.Name, h.client.ScopeFlags())}
-	case len(failed) > 0, last.Kind == crds.KindTaskRun && last.State == describe.Failed:
+	case len(failed) > 0 && last.Kind == crds.KindTaskRun:
+		return nil, nil
+	case len(failed) > 0:
 		return failed, nil
 	default:
 		return nil, refuse("no task failed in your last run, %s %s (%s)", last.Kind, last.Name, last.State)
 	}
+}
+
+// A pastRun is a recorded run that still exists.
+type pastRun struct {
+	*describe.Summary
+
+	full bool // no flag has left out tasks
+}
+
+// read returns the recorded runs, newest first. It stops at a run that has an outcome for every task.
+func (h History) read(ctx context.Context) (runs []pastRun, _ error) {
+	for _, line := range slices.Backward(h.lines()) {
+		words := strings.Fields(line)
+		run, err := describe.Read(ctx, h.client.API, describe.Target{Kind: words[0], Namespace: h.client.Namespace, Name: words[1]})
+		switch gone := apierrors.IsNotFound(err) || err == nil && run.UID != words[2]; {
+		case gone && len(runs) == 0:
+			return nil, refuse("your last run, %s %s, has been deleted", words[0], words[1])
+		case gone:
+			continue
+		case err != nil:
+			return nil, fmt.Errorf("--failed: %w", err)
+		}
+		runs = append(runs, pastRun{run, hasAllTasks(line)})
+		if hasAllTasks(line) && !lacksOutcome(run.Task) && (len(run.Tasks) > 0 || run.Kind == crds.KindTaskRun) {
+			break
+		}
+	}
+	return runs, nil
+}
+
+// supersedes reports whether a full run makes an earlier failure obsolete, even if the run has no task or combination of that name.
+func (r pastRun) supersedes(failed string) bool {
+	task := runspec.Selector(failed).Task()
+	return len(r.Tasks) > 0 && !slices.ContainsFunc(r.Tasks, func(t *describe.Task) bool { return t.Name == task && lacksOutcome(t) })
+}
+
+// lacksOutcome reports whether any part of t has neither passed nor failed.
+func lacksOutcome(t *describe.Task) bool {
+	outcomes := []describe.State{describe.Succeeded, describe.Reused, describe.Ignored, describe.Failed}
+	return !slices.Contains(outcomes, t.State) || t.NotStarted > 0 || slices.ContainsFunc(t.Tasks, lacksOutcome)
 }
 
 func refuse(format string, args ...any) error {
@@ -127,6 +177,9 @@ func update(failed []string, run *describe.Summary) []string {
 		case t.State == describe.Succeeded, t.State == describe.Reused, t.State == describe.Ignored:
 			failed = slices.DeleteFunc(failed, func(other string) bool { return other == name })
 		}
+	}
+	if run.Kind == crds.KindTaskRun {
+		record("", run.Task)
 	}
 	for _, t := range run.Tasks {
 		if !slices.ContainsFunc(t.Tasks, func(c *describe.Task) bool { return len(c.Matrix) > 0 }) || t.Kind == crds.KindPipelineRun {

@@ -285,6 +285,7 @@ func (p *logPrinter) printPipelineRun(ctx context.Context, key types.NamespacedN
 		}
 	}
 	children.Wait()
+	p.printSkipped(run, selected)
 	if p.recordFailure(ctx, err); err == nil && (selected.all || key == p.root) {
 		p.printFailure(crds.KindPipelineRun, key, run.Succeeded())
 	}

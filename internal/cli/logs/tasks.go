@@ -163,6 +163,25 @@ func (p *logPrinter) narrow(parent selection, child childRun, run metav1.Object)
 	return s
 }
 
+// printSkipped says which tasks of run have no log because they were skipped. It covers only the tasks that Config.Tasks names.
+func (p *logPrinter) printSkipped(run *crds.PipelineRun, selected selection) {
+	for _, skip := range run.Status.SkippedTasks {
+		if slices.ContainsFunc(run.Status.ChildReferences, func(c crds.ChildStatusReference) bool { return c.PipelineTaskName == skip.Name }) {
+			continue // some combinations of the matrix have run
+		}
+		named := false
+		for flag, path := range selected.paths {
+			if firstTask(path) == skip.Name {
+				named = true
+				p.foundTasks.Store(flag, true)
+			}
+		}
+		if named {
+			p.writer.notef("task %q was skipped, so it has no log: %s", strings.TrimPrefix(selected.name+"/"+skip.Name, "/"), skip.Reason)
+		}
+	}
+}
+
 // unmatchedTask returns an error for a value of Config.Tasks that selected nothing, although the task at its start has run.
 func (p *logPrinter) unmatchedTask() error {
 	for _, flag := range p.Tasks {

@@ -42,3 +42,14 @@ func TestFollowReportsWhyATaskThatIsNotSelectedWaits(t *testing.T) {
 		wantLines(t, progress.String(), "-- TaskRun ci/build-stuck is waiting: Pending: no node fits")
 	})
 }
+
+func TestSkippedTaskIsReportedIfItIsNamed(t *testing.T) {
+	s := withNestedMatrix("3.13")
+	for _, run := range s.pipelines {
+		run.Status.SkippedTasks = []crds.SkippedTask{{Name: "pub", Reason: crds.SkippingReasonWhen}}
+	}
+	s.pipelines["build-deploy"].Status.PipelineSpec = nil
+	for _, task := range []string{"pub", "deploy/pub"} {
+		wantLines(t, printed(t, s, Config{Tasks: []string{task}}), `-- task "`+task+`" was skipped, so it has no log: `+string(crds.SkippingReasonWhen))
+	}
+}

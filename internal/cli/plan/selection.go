@@ -69,7 +69,8 @@ func (a *Arguments) selectFailed(spec *crds.PipelineSpec) (names []string) {
 		return slices.ContainsFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == runspec.Selector(name).Task() })
 	}
 	isSkipped := func(name string) bool {
-		return slices.Contains(a.Skip, runspec.Selector(name).Task()) || slices.Contains(a.skippedIn, runspec.Selector(name))
+		failed := runspec.Selector(name)
+		return slices.Contains(a.Skip, failed.Task()) || slices.ContainsFunc(a.skippedIn, func(s runspec.Selector) bool { return s.Includes(failed) })
 	}
 	waitsForFailure := func(name string) bool {
 		task := runspec.Selector(name).Task()

@@ -1,6 +1,7 @@
 package runspec
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -51,4 +52,18 @@ func (s Selector) Matches(task string, values map[string]string) bool {
 		}
 	}
 	return false
+}
+
+// pairStart matches the start of each param in the name of a combination.
+var pairStart = regexp.MustCompile(`[\[ ]([A-Za-z_][\w.-]*)=`)
+
+// Includes reports whether s selects the combination that has the given name. Prefer Matches if the values are known, because
+// a value that contains " NAME=" reads as two params.
+func (s Selector) Includes(name Selector) bool {
+	text, values := strings.TrimSuffix(string(name), "]"), map[string]string{}
+	for _, at := range slices.Backward(pairStart.FindAllStringSubmatchIndex(text, -1)) {
+		values[text[at[2]:at[3]]] = text[at[1]:]
+		text = text[:at[0]]
+	}
+	return s == name || s.Matches(name.Task(), values)
 }

@@ -40,7 +40,7 @@ func New(streams command.Streams) *cobra.Command {
 			"out the runs that are part of a PipelineRun. The first column can be passed to the other commands.\n" +
 			"(retried) marks a run that passed only after a task was retried. A + after a commit means uncommitted changes.",
 		Example: "  millrace list\n  millrace list --pipeline ci --status failed\n  millrace list -l team=web -o json",
-		Args:    cobra.NoArgs, Aliases: []string{"ls"}, SuggestFor: []string{"get", "pr", "tr", "pipelinerun", "taskrun"},
+		Args:    suggestPipeline, Aliases: []string{"ls"}, SuggestFor: []string{"get", "pr", "tr", "pipelinerun", "taskrun"},
 		RunE: func(c *cobra.Command, _ []string) (err error) {
 			if l.limit < 0 {
 				return command.Usagef("--limit=%d is negative; use a number of runs, or 0 for only the unfinished ones", l.limit)
@@ -61,6 +61,14 @@ func New(streams command.Streams) *cobra.Command {
 	l.filter.AddFlags(c)
 	target.AddNamespaceFlags(c.Flags())
 	return c
+}
+
+// suggestPipeline rejects arguments. An argument is most likely the name of a pipeline.
+func suggestPipeline(_ *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	return command.Usagef("list takes no arguments; to list the runs of a pipeline, pass --pipeline %s", command.ShellQuote(args[0]))
 }
 
 func (l *lister) list(ctx context.Context) error {

@@ -4,10 +4,12 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -54,6 +56,9 @@ func New(streams command.Streams) *cobra.Command {
 		Long:    long,
 		Example: examples,
 		RunE: func(c *cobra.Command, args []string) error {
+			if err := cmp.Or(checkQuotes("only", flags.Only, args), checkQuotes("skip", flags.Skip, args), checkQuotes("task", flags.Tasks, args)); err != nil {
+				return err
+			}
 			if len(args) > 1 {
 				return command.Usagef("put -f before each file or directory, and name at most one object to run")
 			}
@@ -71,6 +76,21 @@ func New(streams command.Streams) *cobra.Command {
 	flags.AddTo(c.Flags())
 	registerCompletions(c, &flags, streams.Getenv)
 	return c
+}
+
+// checkQuotes returns an error if the shell has split the name of a combination into one of a flag's values and some of args.
+func checkQuotes(flag string, values, args []string) error {
+	start := slices.IndexFunc(values, func(value string) bool { return strings.Count(value, "[") > strings.Count(value, "]") })
+	end := slices.IndexFunc(args, func(arg string) bool { return strings.Contains(arg, "]") })
+	if start < 0 || end < 0 {
+		return nil
+	}
+	first := slices.IndexFunc(args[:end], func(arg string) bool { return strings.Contains(arg, "=") }) // an earlier argument names the run
+	if first < 0 {
+		first = end
+	}
+	name := values[start] + " " + strings.Join(args[first:end+1], " ")
+	return command.Usagef("the shell split the value of --%s at a space; put quotes around it: --%s %s", flag, flag, command.ShellQuote(name))
 }
 
 // A runner takes the settings through the other phases: once, or with --watch once for each change.
@@ -127,7 +147,7 @@ func (r *runner) checkAndExecute(ctx context.Context, this *round, options execu
 	var started runspec.Run
 	options.OnStart = func(run runspec.Run) {
 		started = run
-		if err := lastrun.Of(client, this.input.Definitions.Target).Add(run, r.OnlyFailed || len(r.Only) > 0); err != nil {
+		if err := lastrun.Of(client, this.input.Definitions.Target).Add(run, r.OnlyFailed || r.IsPartial()); err != nil {
 			options.OnScreen().Warn("--failed will not find this run: " + err.Error())
 		}
 	}
