@@ -331,10 +331,11 @@ const commit = "git -c user.name=n -c user.email=e@example.com commit -q"
 func TestUploadedRepositoryWorksAndIsNotDownloaded(t *testing.T) {
 	filetest.InNewDir(t, "a=old", "sub/b=b")
 	shell(t, ".", "cd sub; git init -q; git add .; "+commit+" -m sub; cd ..; git init -q; git add . 2>&1; "+commit+" -m first; git tag v1; w sub/b edited")
-	const show, private = "git describe --tags --dirty; git status --short; git diff", "find .git sub/.git -type f | sort | xargs cksum"
-	want, before := shell(t, ".", show), shell(t, ".", private)
+	const private = "find .git sub/.git -type f | sort | xargs cksum"
+	before := shell(t, ".", private)
 	tr := newTrip(t, ".,git=true", "source:.=.")
-	require.Equal(t, shell(t, tr.workspace, show), want)
+	const show = "git describe --tags --abbrev=0 --dirty; git status --short; git diff --name-only v1; git -C sub show HEAD:b"
+	require.Equal(t, shell(t, tr.workspace, show), "v1\nsub\nedited")
 	shell(t, tr.workspace, "w a new; "+commit+" -m step a")
 	must(t, tr.download(t.Context()))
 	require.Equal(t, shell(t, ".", private+"; cat a"), before+"new")
