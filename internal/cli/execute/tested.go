@@ -85,7 +85,7 @@ type localChanges struct {
 	verdict
 
 	changed map[string][]string // the paths of the changes in each workspace, without the files that the run embeds
-	tracked map[string]bool     // the base names of those that are not new to git; a step reports a file by its path in the container
+	tracked map[string]bool     // whether git knows each change, by its base name; a step reports a file by its path in the container
 	subject string              // what to call the files in the last line
 }
 
@@ -104,9 +104,9 @@ func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
 			parts = append(parts, s.Dir)
 		}
 		for _, c := range s.Changed(ctx, sent[s.Root]) {
-			if l.subject = "Your latest changes"; !s.IsDefinition(c.Name) && !isOwn(filepath.Join(s.Root, c.Name)) {
+			l.subject, l.tracked[path.Base(c.Name)] = "Your latest changes", l.tracked[path.Base(c.Name)] || !c.IsUntracked
+			if !s.IsDefinition(c.Name) && !isOwn(filepath.Join(s.Root, c.Name)) {
 				l.changed[s.Workspace] = append(l.changed[s.Workspace], path.Join(s.Into, c.Name))
-				l.tracked[path.Base(c.Name)] = l.tracked[path.Base(c.Name)] || !c.IsUntracked
 			}
 		}
 		if n := len(l.changed[s.Workspace]); n > worktree.MaxEdits {
