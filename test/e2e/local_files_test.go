@@ -75,7 +75,8 @@ func (s space) laterRunsSendOnlyTheChange(cli string) {
 		})
 		return s.expectExit(command("-w", "source=./src,git=true", "--cache", "deps"), code)
 	}
-	const git = " ref: refs/heads/main 'safe.directory=*'\n"
+	// The steps never see the name of the default branch, which could open a guard.
+	const git = " ref: refs/heads/local-0d6e4079 'safe.directory=*'\n"
 	first := run("one", 0)
 	s.expectParts(first, "starts without the cache deps", "] .git a b deps one b"+git)
 	s.expectParts(run("fail", 1), "to workspace source: 2 changed, ", "] .git a b deps fail b one"+git)

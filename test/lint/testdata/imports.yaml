@@ -227,13 +227,13 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches, internal/cli/cmd/cancel,
-  internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint, internal/cli/cmd/list,
-  internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources,
-  internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/describe, internal/cli/preflight,
-  internal/cli/project, internal/cli/runarg, internal/cli/runspec, internal/controller/config, internal/controller/inspect, internal/controller/manager,
-  internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver,
-  test/util/testterminal, wire, workqueue]
+internal/cli: [crds, fifo, handler, indexer, internal/base/secretmarks, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
+  internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint,
+  internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun,
+  internal/cli/cmd/resources, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/describe,
+  internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec, internal/controller/config, internal/controller/inspect,
+  internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest, test/util/golden,
+  test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
