@@ -193,6 +193,7 @@ const (
 // The reconcilers write these reports for users and their tools.
 const (
 	AnnotationFailures    = "millrace.dev/failures"         // on the running child of a finally task: which tasks have failed, and why
+	StatusWarnings        = "millrace.dev/warnings"         // what had no effect on the run, as JSON; see package internal/runwarning
 	StatusFailedLog       = "millrace.dev/failed-log"       // on a TaskRun; see AnnotationKeepFailedLog
 	StatusFailedContainer = "millrace.dev/failed-container" // the container that wrote StatusFailedLog
 	StatusStepUsage       = "millrace.dev/step-usage"       // on a TaskRun whose attempt has ended; see package internal/stepusage

@@ -33,7 +33,8 @@ func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
 			seconds.observe(l, d.Duration.Seconds())
 			completed.WithLabelValues(l.status).Inc()
 		},
-		Noop: func(types.NamespacedName) { noop.Inc() },
+		Warned: r.countWarnings("pipelinerun"),
+		Noop:   func(types.NamespacedName) { noop.Inc() },
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
+	"millrace/internal/runwarning"
 	"millrace/wire"
 )
 
@@ -95,6 +96,13 @@ func unlabelledGauge(n int) gaugeValues { return gaugeValues{{}: n} }
 // runDurationBuckets returns Tekton's histogram buckets, in seconds, plus buckets for 1 s and 5 s.
 func runDurationBuckets() []float64 {
 	return []float64{1, 5, 10, 30, 60, 300, 900, 1800, 3600, 5400, 10800, 21600, 43200, 86400}
+}
+
+func (r *Registry) countWarnings(controller string) func(runwarning.Reason) {
+	warnings := r.newCounterVec("run_warnings_total", "Warnings on runs about something that had no effect, by reason.",
+		prometheus.Labels{"controller": controller}, "reason")
+	initSeriesAtZero(warnings, runwarning.Reasons()...)
+	return func(reason runwarning.Reason) { warnings.WithLabelValues(string(reason)).Inc() }
 }
 
 func (r *Registry) noopReconcileCounter(controller string) prometheus.Counter {

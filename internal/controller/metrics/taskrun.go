@@ -51,6 +51,7 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 			completed.WithLabelValues(l.status).Inc()
 		},
 		AttemptFailed: func(_ types.NamespacedName, reason crds.TaskRunReason) { failed.WithLabelValues(string(reason)).Inc() },
+		Warned:        r.countWarnings("taskrun"),
 		Noop:          func(types.NamespacedName) { noop.Inc() },
 		FellBack:      func(types.NamespacedName, string) { fellBack.Inc() },
 	}

@@ -16,9 +16,6 @@ import (
 	"millrace/internal/api/validation"
 )
 
-// EventInvalid is the reason of the Event that reports the warnings of Read.
-const EventInvalid = "InvalidNamespaceDefault"
-
 // kindByAnnotation lists the annotations that can have a default, with the kind of run that gets each.
 // Both kinds get crds.AnnotationCacheBranch.
 func kindByAnnotation() map[string]string {

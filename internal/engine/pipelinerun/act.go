@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,6 +18,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -198,6 +200,13 @@ func errNameInUse(kind, name string) error {
 }
 
 func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) error {
+	if !p.Run.HasStarted() && action.Status.StartTime != nil { // the run has now inherited its Pipeline's annotations
+		for _, warning := range beside.AnnotationWarnings(crds.KindPipelineRun, p.Run) {
+			p.Warn(runwarning.InvalidAnnotation, warning)
+		}
+	}
+	warnings := p.r.store.updateWarnings(p.Key, p.Run.UID, slices.Clip)
+	action.Status.Annotations = runclient.WithWarnings(p.Run.Status.Annotations, action.Status.Annotations, warnings)
 	version, err := p.writeStatus(ctx, action.Status)
 	if err != nil {
 		return err
@@ -206,6 +215,7 @@ func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) erro
 	p.Run.ResourceVersion, p.Confirmed = version, true
 	p.AllChildrenKnown = p.AllChildrenKnown || before.Status.PipelineSpec == nil
 	p.Run.Status = action.Status
+	p.r.runClient.WarningsWritten(p.Run, before.Status.Annotations, p.Run.Status.Annotations)
 	p.r.runClient.StatusWritten(p.Key, &before, p.Run, before.Status.Conditions)
 	return nil
 }
@@ -240,7 +250,7 @@ func (p *Pass) cleanUpObject(ctx context.Context, a planner.DeleteObject) error 
 	case err == nil, apierrors.IsNotFound(err):
 		return nil
 	case call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err):
-		p.Event(corev1.EventTypeWarning, "CleanupFailed", fmt.Sprintf("cannot %s: %v; delete it manually", a, err))
+		p.r.runClient.Event(p.Run, corev1.EventTypeWarning, "CleanupFailed", fmt.Sprintf("cannot %s: %v; delete it manually", a, err))
 		return nil
 	default:
 		return err

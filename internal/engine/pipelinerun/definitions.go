@@ -20,6 +20,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/runwarning"
 )
 
 // ResolutionScope returns the scope in which the run's references are resolved.
@@ -30,7 +31,7 @@ func (p *Pass) ResolutionScope() *resolution.Scope {
 		Hooks: p.r.parts.Resolution, Run: p.Run, Owner: runinfo.OwnerReference(p.Run), GetRequest: p.API.GetRequest,
 		Watched: p.Config.Namespace, External: p.Config.Resolver, Timeout: p.Config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
 		Warn: func(message string) {
-			p.Event(corev1.EventTypeWarning, resolution.EventDefinitionWarning, message)
+			p.Warn(runwarning.DefinitionWarning, message)
 		},
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/timing"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 )
 
@@ -104,9 +105,11 @@ func (p *Pass) withFeatureResults(ctx context.Context, child metav1.Object, resu
 // Named returns the key of an object in the run's namespace.
 func (p *Pass) Named(name string) types.NamespacedName { return keyInSameNamespace(p.Key, name) }
 
-// Event emits a Kubernetes event about the run.
-func (p *Pass) Event(eventType, reason, message string) {
-	p.r.runClient.Event(p.Run, eventType, reason, message)
+// Warn says that something had no effect. The run's next status write stores the warning.
+func (p *Pass) Warn(reason runwarning.Reason, message string) {
+	if w, keep := p.r.runClient.Warn(p.Run, reason, message); keep {
+		p.r.store.updateWarnings(p.Key, p.Run.UID, func(l runwarning.List) runwarning.List { return l.With(w) })
+	}
 }
 
 // Caches returns the informer caches.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -16,6 +15,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 )
 
@@ -157,7 +157,7 @@ func (p *Pass) observeNamespaceDefaults() error {
 	}
 	defaults, warnings, err := namespacedefaults.Read(p.r.parts.Caches.ServiceAccount, p.Run.Namespace, crds.KindPipelineRun)
 	for _, warning := range warnings {
-		p.Event(corev1.EventTypeWarning, namespacedefaults.EventInvalid, warning)
+		p.Warn(runwarning.InvalidNamespaceDefault, warning)
 	}
 	p.Defaults = defaults
 	return err

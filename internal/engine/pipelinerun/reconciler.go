@@ -35,7 +35,7 @@ func New(config Config, parts Parts, features []Feature) *Reconciler {
 	tracker := &runclient.Tracker{Gate: parts.Gate, Cache: parts.Caches.PipelineRuns, Known: parts.Caches.Known, Store: &r.store}
 	r.runClient = runclient.Runs[crds.PipelineRun, *crds.PipelineRun]{
 		Tracker: tracker, Kind: crds.KindPipelineRun, Cached: parts.Caches.PipelineRun, Head: r.readPartialRun,
-		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
+		Recorder: parts.Recorder, Started: parts.Trace.Started, Warned: parts.Trace.Warned, Completed: r.traceCompletion,
 	}
 	if parts.Client != nil { // the client is optional for a Reconciler that only receives watch events
 		r.runClient.Get, r.runClient.Patch = parts.Client.GetPipelineRun, parts.Client.PatchPipelineRun

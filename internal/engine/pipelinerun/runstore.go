@@ -11,6 +11,7 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/runwarning"
 )
 
 // A runRecord is all that the reconciler remembers about one PipelineRun. It shrinks to
@@ -21,6 +22,8 @@ type runRecord struct {
 	unrecorded       []createdChild // children that status.childReferences may not list yet
 	completedVersion string         // the resourceVersion at which the run and its children needed no more work
 	deletion         *runclient.Deletion
+	warned           types.UID       // the run that warnings belongs to
+	warnings         runwarning.List // see Pass.Warn; each status write adds those that the run lacks
 	overdue          planner.Overdue // not stored in the run, because it describes this process's view of the API server
 }
 
@@ -55,13 +58,25 @@ func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	use(record)
 	switch {
 	case record.decoded == nil && !record.hasControls && len(record.unrecorded) == 0 && record.completedVersion == "" && record.deletion == nil &&
-		record.overdue == planner.Overdue{}:
+		record.overdue == planner.Overdue{} && len(record.warnings) == 0:
 		delete(s.records, key)
 	case s.records == nil:
 		s.records = map[types.NamespacedName]*runRecord{key: record}
 	default:
 		s.records[key] = record
 	}
+}
+
+// updateWarnings replaces a run's warnings with the result of change, and returns that result.
+func (s *runStore) updateWarnings(key types.NamespacedName, uid types.UID, change func(runwarning.List) runwarning.List) (warnings runwarning.List) {
+	s.with(key, func(record *runRecord) {
+		if record.warned != uid {
+			record.warned, record.warnings = uid, nil
+		}
+		record.warnings = change(record.warnings)
+		warnings = record.warnings
+	})
+	return warnings
 }
 
 // takeDecoded removes a run's decoded copy, and returns it if the UID and version match.
@@ -91,7 +106,7 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 		record.dropRecordedChildren(p.Run)
 		record.decoded, record.hasControls = decoded, scheduling.FailFast || scheduling.HasLimits()
 		if decoded == nil {
-			record.overdue = planner.Overdue{}
+			record.overdue, record.warnings = planner.Overdue{}, nil
 		}
 	})
 }

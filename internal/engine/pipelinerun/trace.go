@@ -9,12 +9,14 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/planner"
+	"millrace/internal/runwarning"
 )
 
 // Trace holds optional hooks. They run on the reconcile worker's goroutine and block it.
 type Trace struct {
 	Started func(key types.NamespacedName)                 // called after the status write that starts a run
 	Done    func(Done)                                     // called after the status write that completes a run
+	Warned  func(runwarning.Reason)                        // called once for each new warning of a run
 	Planned func(key types.NamespacedName, p planner.Plan) // called before a plan is performed
 	Noop    func(key types.NamespacedName)                 // called after Planned, if the plan has nothing to do
 }

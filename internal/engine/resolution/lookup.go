@@ -22,9 +22,6 @@ import (
 // maxResolvedBytes limits the total JSON size of the definitions that one run resolves.
 const maxResolvedBytes = 16 << 20
 
-// EventDefinitionWarning is the Kubernetes Event reason for the messages passed to Scope.Warn.
-const EventDefinitionWarning = "DefinitionWarning"
-
 // A Scope holds the run, the settings and the hooks that all lookups in one reconcile share.
 type Scope struct {
 	Hooks

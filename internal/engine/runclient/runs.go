@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,8 +13,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/secretmarks"
-	"millrace/internal/engine/beside"
 	"millrace/internal/engine/rejection"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -41,8 +40,9 @@ type Runs[T any, R Run[T]] struct {
 	Patch        func(context.Context, types.NamespacedName, []byte) (resourceVersion string, err error)
 	Completed    func(types.NamespacedName, R)
 
-	// Recorder and Started may be nil.
+	// Recorder, Warned and Started may be nil.
 	Recorder call.Recorder
+	Warned   func(runwarning.Reason)
 	Started  func(types.NamespacedName)
 }
 
@@ -114,13 +114,8 @@ func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, co
 		eventType, reason, message := conditionEvent(had, after.Succeeded())
 		s.Event(after, eventType, reason, message)
 	}
-	if !before.HasStarted() && after.HasStarted() {
-		if warnings := beside.AnnotationWarnings(s.Kind, after); len(warnings) > 0 { // a started run has inherited its Task's or Pipeline's annotations
-			s.Event(after, corev1.EventTypeWarning, "InvalidAnnotation", strings.Join(warnings, "; "))
-		}
-		if s.Started != nil {
-			s.Started(key)
-		}
+	if !before.HasStarted() && after.HasStarted() && s.Started != nil {
+		s.Started(key)
 	}
 	if !before.IsDone() && after.IsDone() {
 		s.Completed(key, after)

@@ -21,6 +21,7 @@ import (
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -184,6 +185,12 @@ func (p *Pass) confirmRunUnchanged(ctx context.Context) error {
 }
 
 func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) error {
+	if !p.Run.HasStarted() && action.Status.StartTime != nil { // the run has now inherited its Task's annotations
+		for _, warning := range beside.AnnotationWarnings(crds.KindTaskRun, p.Run) {
+			p.Warn(runwarning.InvalidAnnotation, warning)
+		}
+	}
+	action.Status.Annotations = runclient.WithWarnings(p.Run.Status.Annotations, action.Status.Annotations, p.store.getActiveState(p.Key).warnings)
 	sent := beside.WithContainerTimes(p.Run, action.Status)
 	if beside.RejectsStartTime(p.Run) {
 		sent.StartTime = nil
@@ -199,6 +206,7 @@ func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) erro
 	before := *p.Run
 	p.Run.ResourceVersion = version
 	p.Run.Status = action.Status
+	p.r.runClient.WarningsWritten(p.Run, before.Status.Annotations, p.Run.Status.Annotations)
 	p.r.runClient.StatusWritten(p.Key, &before, p.Run, before.Status.Conditions)
 	p.r.traceFailedAttempt(p.Key, before.Status, p.Run.Status)
 	return nil

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
@@ -15,6 +14,7 @@ import (
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/taskspec"
+	"millrace/internal/runwarning"
 )
 
 // observeTask loads the Task of a run that has no status.taskSpec yet.
@@ -53,7 +53,7 @@ func (p *Pass) observeTask(ctx context.Context) error {
 func (p *Pass) observeNamespaceDefaults() error {
 	defaults, warnings, err := namespacedefaults.Read(p.r.parts.Caches.ServiceAccount, p.Run.Namespace, crds.KindTaskRun)
 	for _, warning := range warnings {
-		p.Event(corev1.EventTypeWarning, namespacedefaults.EventInvalid, warning)
+		p.Warn(runwarning.InvalidNamespaceDefault, warning)
 	}
 	p.Defaults = defaults
 	return err
@@ -109,7 +109,7 @@ func (p *Pass) resolutionScope() *resolution.Scope {
 		Hooks: p.r.parts.Resolution, Run: p.Run, Owner: layout.Owner(p.Run), GetRequest: p.API.GetRequest,
 		Watched: p.Config.Namespace, External: p.Config.Resolver, Timeout: p.Config.ResolutionTimeout, Now: time.Now(), Rules: &rules,
 		Warn: func(message string) {
-			p.Event(corev1.EventTypeWarning, resolution.EventDefinitionWarning, message)
+			p.Warn(runwarning.DefinitionWarning, message)
 		},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/runwarning"
 )
 
 // A Feature attaches an optional feature to the reconciler. A hook may be nil. Package features lists the features, and
@@ -74,10 +75,13 @@ func (p *Pass) Named(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: p.Key.Namespace, Name: name}
 }
 
-// Event emits a Kubernetes event about the run.
-func (p *Pass) Event(eventType, reason, message string) {
-	if !p.DryRun {
-		p.r.runClient.Event(p.Run, eventType, reason, message)
+// Warn says that something had no effect. The run's next status write stores the warning.
+func (p *Pass) Warn(reason runwarning.Reason, message string) {
+	if p.DryRun {
+		return
+	}
+	if w, keep := p.r.runClient.Warn(p.Run, reason, message); keep {
+		p.store.updateActiveState(p.Key, func(a *activeRun) { a.warnings = a.warnings.With(w) })
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -82,6 +83,8 @@ type Trace struct {
 	Done func(Done)
 	// AttemptFailed is called after this process has stored the failure of an attempt, whether or not a retry follows.
 	AttemptFailed func(key types.NamespacedName, reason crds.TaskRunReason)
+	// Warned is called once for each new warning of a run.
+	Warned func(runwarning.Reason)
 	// Planned is called before a plan is executed.
 	Planned func(key types.NamespacedName, p planner.Plan)
 	// Noop is called for a plan without actions or reads.

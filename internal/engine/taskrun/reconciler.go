@@ -43,7 +43,7 @@ func New(config Config, parts Parts, features []Feature) *Reconciler {
 	tracker := &runclient.Tracker{Gate: parts.Gate, Cache: parts.Caches.TaskRuns, Known: parts.Caches.Known, Store: &r.store}
 	r.runClient = runclient.Runs[crds.TaskRun, *crds.TaskRun]{
 		Tracker: tracker, Kind: crds.KindTaskRun, Cached: parts.Caches.TaskRun, Head: r.readPartialRun,
-		Recorder: parts.Recorder, Started: parts.Trace.Started, Completed: r.traceCompletion,
+		Recorder: parts.Recorder, Started: parts.Trace.Started, Warned: parts.Trace.Warned, Completed: r.traceCompletion,
 	}
 	if parts.Client != nil { // Client is nil for a Reconciler that is used only for PodGone and Forget
 		r.runClient.Get, r.runClient.Patch = parts.Client.GetTaskRun, parts.Client.PatchTaskRun

@@ -17,6 +17,7 @@ import (
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
+	"millrace/internal/runwarning"
 	"millrace/reconcile"
 )
 
@@ -59,8 +60,9 @@ type activeRun struct {
 	uncachedAttempt attemptID // the attempt whose pod exists, but lacks a label that the pod cache selects
 	secrets         cachedSecrets
 	lastEventCheck  planner.EventCheck
-	kept            notes.Set   // see Pass.Keep
-	deletedPod      *corev1.Pod // see planner.PodLookup; the pod may be gone before a reconcile reads its last report
+	kept            notes.Set       // see Pass.Keep
+	warnings        runwarning.List // see Pass.Warn; each status write adds those that the run lacks
+	deletedPod      *corev1.Pod     // see planner.PodLookup; the pod may be gone before a reconcile reads its last report
 }
 
 // A createBackoff delays the next creation of an attempt's pod after a rejection.

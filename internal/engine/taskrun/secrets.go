@@ -13,6 +13,7 @@ import (
 	"millrace/internal/base/mounted"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/runwarning"
 )
 
 // observeCredentials finds the git and registry credentials of the pod's ServiceAccount. It makes
@@ -37,7 +38,7 @@ func (p *Pass) observeCredentials(ctx context.Context) error {
 		secret, err := p.API.GetSecret(ctx, types.NamespacedName{Namespace: p.Run.Namespace, Name: name})
 		switch {
 		case apierrors.IsNotFound(err):
-			p.Event(corev1.EventTypeWarning, "FailedToRetrieveSecret",
+			p.Warn(runwarning.FailedToRetrieveSecret,
 				fmt.Sprintf("ServiceAccount %q lists Secret %q, which does not exist: create it, or remove the entry", account.Name, name))
 		case apierrors.IsForbidden(err):
 			p.SecretErr = fmt.Errorf("the controller needs RBAC permission to get the Secrets that ServiceAccount %q lists: %w", account.Name, err)

@@ -21,6 +21,7 @@ import (
 	"millrace/internal/buildcache"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/origin"
+	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
 )
 
@@ -93,7 +94,7 @@ func (a recordCaches) Perform(ctx context.Context, p *taskrun.Pass) (replan bool
 		}
 	}
 	if err != nil {
-		p.Event(corev1.EventTypeWarning, "CacheNotRecorded", "later tasks restore the previous state of the caches: "+err.Error())
+		p.Warn(runwarning.CacheNotRecorded, "later tasks restore the previous state of the caches: "+err.Error())
 	}
 	return false, nil
 }
@@ -104,7 +105,7 @@ type warnOfProblems struct{ Message string }
 func (warnOfProblems) String() string { return "warn of the caches' problems" }
 
 func (a warnOfProblems) Perform(_ context.Context, p *taskrun.Pass) (replan bool, _ error) {
-	p.Event(corev1.EventTypeWarning, "CacheFailed", a.Message)
+	p.Warn(runwarning.CacheFailed, a.Message)
 	return false, nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun"
+	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
 )
 
@@ -18,7 +19,7 @@ const readTimeout = 5 * time.Second
 // warnIfUnmasked does not wait for a failure, whose log would then be lost.
 func (k keeper) warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan bool, _ error) {
 	if isWanted(p.Run) && !k.masks(pod) {
-		p.Event(corev1.EventTypeWarning, "LogNotKept",
+		p.Warn(runwarning.LogNotKept,
 			crds.AnnotationKeepFailedLog+" has no effect, because masking is turned off; set "+crds.AnnotationMaskSecrets+` to "true"`)
 	}
 	return false, nil
@@ -38,7 +39,7 @@ func (a readTail) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ 
 	log, err := call.Body(p.API.Core().Get().MaxRetries(0).Namespace(p.Pod.Namespace).Resource("pods").Name(p.Pod.Name).SubResource("log").
 		Param("container", a.Container).Param("tailLines", strconv.Itoa(maxLines)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
 	if err != nil {
-		p.Event(corev1.EventTypeWarning, "LogNotKept", "cannot read the log of "+a.Container+": "+err.Error())
+		p.Warn(runwarning.LogNotKept, "cannot read the log of "+a.Container+": "+err.Error())
 	} else {
 		tail.text = lastLines(log)
 	}

@@ -20,6 +20,7 @@ import (
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/variables"
+	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
 )
 
@@ -102,7 +103,7 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 	case err != nil:
 		return false, err
 	case because != "":
-		p.Event(corev1.EventTypeNormal, "WaitingPodReplaced", "the prestarted pod is replaced, because "+because)
+		p.Warn(runwarning.WaitingPodReplaced, "the prestarted pod is replaced, because "+because)
 		p.Notes.Put(adoptionError{errors.New(because)})
 		return true, nil
 	}

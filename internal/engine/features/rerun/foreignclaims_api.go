@@ -17,6 +17,7 @@ import (
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/origin"
+	"millrace/internal/runwarning"
 )
 
 // templateClaimName matches the name of every PVC that comes from a volumeClaimTemplate; see placement.ClaimName.
@@ -35,7 +36,7 @@ func markForeignClaims(ctx context.Context, p *taskrun.Pass, pod *corev1.Pod) (r
 		case err == nil, apierrors.IsNotFound(err):
 		case apierrors.IsForbidden(err): // a controller that may not patch PVCs cannot reuse them either
 			message := fmt.Sprintf("cannot record that this run mounts the PVC %q: %v", claim.ClaimName, err)
-			p.Event(corev1.EventTypeWarning, "ClaimNotMarked", message)
+			p.Warn(runwarning.ClaimNotMarked, message)
 		default:
 			return false, fmt.Errorf("mark PersistentVolumeClaim: %w", err)
 		}

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
@@ -21,6 +20,7 @@ import (
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/origin"
+	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
 )
 
@@ -88,7 +88,7 @@ func (r loader) findForeignSource(ctx context.Context) (string, error) {
 	if own.Source == earlier.Source {
 		return "", nil
 	}
-	r.Event(corev1.EventTypeWarning, "NotReused",
+	r.Warn(runwarning.NotReused,
 		fmt.Sprintf("every task runs, because the origin of PipelineRun %q is %q, and this run's is %q", source.Name, earlier, own))
 	return source.Name, nil
 }
