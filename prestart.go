@@ -21,7 +21,6 @@ func (a *app) attachPrestart() {
 			return prestart.Pod(ctx, a.taskRunReconciler, run)
 		},
 		Count:     a.Metrics.Prestart(),
-		Recorder:  a.API.Recorder,
 		ManagedBy: a.Config.ManagedBy,
 	}
 	if a.Config.WatchNamespace == "" { // PriorityClasses are cluster-scoped

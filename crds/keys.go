@@ -246,7 +246,7 @@ const (
 	StatusWorkspaceOutputs = "millrace.dev/workspace-outputs"
 	// StatusWorkspaceSeconds is how long a TaskRun's last pod took to pull and push files. "millrace describe" reads it.
 	StatusWorkspaceSeconds = "millrace.dev/workspace-seconds"
-	// StatusWorkspaceWarning says that a TaskRun's pulled files may differ from what a PVC would hold. "millrace describe" and "millrace run" read it.
+	// StatusWorkspaceWarning is where releases before 0.8.0 stored the warning WorkspaceFilesDiffer. Package internal/runwarning reads it.
 	StatusWorkspaceWarning = "millrace.dev/workspace-warning"
 	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerunplan also reads it.
 	StatusWorkspaceProblems = "millrace.dev/workspace-problems"

@@ -64,6 +64,9 @@ func Of(annotations map[string]string) (l List) {
 	if text := annotations[crds.StatusWarnings]; text != "" {
 		_ = json.Unmarshal([]byte(text), &l) // only the controller writes the status
 	}
+	if text := annotations[crds.StatusWorkspaceWarning]; text != "" {
+		l = l.With(Warning{WorkspaceFilesDiffer, text})
+	}
 	return l
 }
 

@@ -16,6 +16,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/rerunplan"
+	"millrace/internal/runwarning"
 )
 
 // A pipeline builds the tasks of one PipelineRun.
@@ -40,7 +41,7 @@ type child struct {
 
 func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task {
 	t := newRunTask(crds.KindPipelineRun, pr.Succeeded())
-	t.failedFirst = pr.Status.Annotations[crds.StatusFailedFirst]
+	t.failedFirst, t.warnings = pr.Status.Annotations[crds.StatusFailedFirst], runwarning.Of(pr.Status.Annotations)
 	t.begin(ready, pr)
 	// A child that outlives its run, such as an abandoned CustomRun, does not stretch the timeline.
 	end := latest(t.end, endOf(pr.Succeeded(), pr.Status.CompletionTime, now))

@@ -15,6 +15,7 @@ import (
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/stepusage"
+	"millrace/internal/runwarning"
 )
 
 // A Summary describes a run. Its JSON form is the output of -o json.
@@ -100,7 +101,7 @@ type Task struct {
 	failedFirst  string // the value of crds.StatusFailedFirst
 	results      []crds.TaskRunResult
 	stoppedPods  []string // the pods that a timeout or cancellation stopped after a step had started
-	filesWarning string   // how the workspace files may differ from those on a PVC; from crds.StatusWorkspaceWarning
+	warnings runwarning.List
 	debuggedPod  string   // the TaskRun's pod, set only while the TaskRun is running under millrace run --debug
 }
 
@@ -210,7 +211,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	s.Failures = collectFailures(s.Task)
 	s.Results = collect.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })
 	s.cacheNotes, s.Warnings = cacheNotes(s.Task)
-	s.Warnings = slices.Concat(s.Warnings, filesWarnings(s.Task), unknownCacheTasks(snap))
+	s.Warnings = slices.Concat(s.Warnings, runWarnings(s.Task), unknownCacheTasks(snap))
 	if snap.podsErr != nil {
 		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
 	}
@@ -232,24 +233,6 @@ func startDelay(run metav1.Object) string {
 	default:
 		return ""
 	}
-}
-
-// filesWarnings collects the tasks' workspace warnings. Each says how files pulled from an OCI registry may differ from the same files on a PVC.
-// Several tasks can have the same warning, so each text is returned once, with the list of those tasks.
-func filesWarnings(root *Task) (warnings []string) {
-	var texts []string
-	paths := map[string][]string{}
-	walkWithRoot(root, root.Name, func(path string, t *Task) {
-		if text := t.filesWarning; text != "" {
-			if paths[text] = append(paths[text], path); len(paths[text]) == 1 {
-				texts = append(texts, text)
-			}
-		}
-	})
-	for _, text := range texts {
-		warnings = append(warnings, "Files of "+collect.List(paths[text])+": "+text)
-	}
-	return warnings
 }
 
 func addChildren[T metav1.Object](b *builder, runs []T) {

@@ -62,7 +62,6 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	t.TransferSeconds, _ = strconv.ParseFloat(cmp.Or(tr.Status.Annotations[crds.StatusWorkspaceSeconds], "0"), 64)
 	_ = json.Unmarshal([]byte(tr.Status.Annotations[crds.StatusCaches]), &t.Caches) // most runs have none
 	t.Usage = stepusage.Of(tr.Status)
-	t.filesWarning = tr.Status.Annotations[crds.StatusWorkspaceWarning]
 	t.begin(ready, tr)
 	for _, attempt := range attempts(tr) {
 		b.addAttempt(t, tr, attempt, now)

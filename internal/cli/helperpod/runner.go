@@ -20,6 +20,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/runwarning"
 )
 
 // A Runner starts helper TaskRuns, and tells the user what they wait for.
@@ -58,8 +59,10 @@ func (r Runner) awaitHelper(ctx context.Context, name string) (c cluster.Contain
 				"That pod has the image and settings of a step that uses the workspace, so check those", helper.Succeeded().Message)
 		case len(steps) > 0 && steps[0].Running != nil:
 			c = cluster.Container{Pod: helper.Status.PodName, Name: steps[0].Container, TaskRun: name}
-			if warning := helper.Status.Annotations[crds.StatusWorkspaceWarning]; warning != "" {
-				r.Printf("millrace: warning: %s\n", warning)
+			for _, w := range runwarning.Of(helper.Status.Annotations) {
+				if w.Reason == runwarning.WorkspaceFilesDiffer {
+					r.Warn(w.Message)
+				}
 			}
 			return true, nil
 		case time.Since(checked) < time.Second:

@@ -37,7 +37,7 @@ func allFeatures(given pipelinerun.FeatureParts) []pipelinerun.Feature {
 // A syncer passes the calls of a prestart.Syncer to the fake in FeatureParts.
 type syncer struct{ parts pipelinerun.FeatureParts }
 
-func (s syncer) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []prestart.Upcoming) (time.Duration, error) {
+func (s syncer) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []prestart.Upcoming, _ func(string)) (time.Duration, error) {
 	convert := func(u prestart.Upcoming) pipelinerun.Upcoming { return pipelinerun.Upcoming(u) }
 	return s.parts.Prestart.Sync(ctx, run, collect.Map(upcoming, convert))
 }

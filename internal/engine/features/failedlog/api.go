@@ -39,9 +39,10 @@ func (a readTail) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ 
 	log, err := call.Body(p.API.Core().Get().MaxRetries(0).Namespace(p.Pod.Namespace).Resource("pods").Name(p.Pod.Name).SubResource("log").
 		Param("container", a.Container).Param("tailLines", strconv.Itoa(maxLines)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
 	if err != nil {
-		p.Warn(runwarning.LogNotKept, "cannot read the log of "+a.Container+": "+err.Error())
-	} else {
-		tail.text = lastLines(log)
+		p.Warn(runwarning.LogNotKept, "cannot read the log of "+a.Container+": "+err.Error()+"; "+useCollector)
+	} else if tail.text = lastLines(log); tail.text == "" {
+		p.Warn(runwarning.LogNotKept, "the log of "+a.Container+" is empty; if the step has printed more than 10 MiB, the kubelet has rotated the log, "+
+			"so print less, or raise the kubelet's containerLogMaxSize")
 	}
 	p.Notes.Put(tail)
 	return true, nil

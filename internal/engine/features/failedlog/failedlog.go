@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/runwarning"
 )
 
 // These constants limit the part of the log that is kept.
@@ -23,6 +24,8 @@ const (
 	maxLines = 50
 	maxBytes = 4 << 10
 )
+
+const useCollector = "to keep the log in such cases, use the cluster's log collector"
 
 // A keeper knows which pods hide their secrets.
 type keeper struct{ masks func(*corev1.Pod) bool }
@@ -40,21 +43,34 @@ func isWanted(run *crds.TaskRun) bool { return run.Annotations[crds.AnnotationKe
 
 // keepLog reads the log before any action of a plan that fails the run, because one of them may delete the pod.
 func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
-	if !isWanted(pl.Run) || !pl.OwnsPod() || !k.masks(pl.Pod) || pl.StoreErr != nil || pl.NodeProblem() != "" {
+	if !isWanted(pl.Run) || pl.StoreErr != nil {
 		return p
 	}
 	i, final := pl.FailureWrite(p)
+	if i < 0 || pl.Run.IsCancelled() && !crds.CancelledByTimeout(pl.Run.Spec.StatusMessage) {
+		return p
+	}
+	withAnnotations := func(annotations map[string]string) planner.Plan {
+		final.Annotations, p.Actions = annotations, slices.Clone(p.Actions)
+		p.Actions[i] = planner.PatchStatus{Status: final}
+		return p
+	}
+	if !pl.OwnsPod() || pl.NodeProblem() != "" {
+		if !slices.ContainsFunc(pl.Run.Status.Steps, func(s crds.StepState) bool { return s.Running != nil || s.Terminated != nil }) {
+			return p
+		}
+		return withAnnotations(runwarning.Add(final.Annotations,
+			runwarning.Warning{Reason: runwarning.LogNotKept, Message: "the pod is gone or its node does not answer; " + useCollector}))
+	}
 	container := failedContainer(pl.Pod)
-	if i < 0 || container == "" || pl.Run.IsCancelled() && !crds.CancelledByTimeout(pl.Run.Spec.StatusMessage) {
+	if container == "" || !k.masks(pl.Pod) {
 		return p
 	}
 	switch tail := notes.Get[logTail](pl.Notes); {
 	case tail.container != container:
 		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{readTail{container}}}
 	case tail.text != "":
-		final.Annotations = collect.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container})
-		p.Actions = slices.Clone(p.Actions)
-		p.Actions[i] = planner.PatchStatus{Status: final}
+		return withAnnotations(collect.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container}))
 	}
 	return p
 }

@@ -37,10 +37,8 @@ func revise(pl *planner.Planner, p planner.Plan) planner.Plan {
 	built := *pl.Built
 	creates := len(p.Actions) - len(built.Claims) - 1 // the PVCs and the pod end the plan
 	if predicted != nil {
-		p.Actions = nil
-		if waiting := asWaitingPod(built, predicted.mayShareFiles); waiting != nil {
-			p.Actions = []planner.Action{planner.CreatePod{Pod: waiting}}
-		}
+		waiting, err := asWaitingPod(built, predicted.mayShareFiles)
+		p.Actions = []planner.Action{predictedPod{waiting, err}}
 		return p
 	}
 	adopt, err := planAdoption(pl, built)
@@ -51,6 +49,14 @@ func revise(pl *planner.Planner, p planner.Plan) planner.Plan {
 	}
 	return p
 }
+
+// predictedPod is the only action of a prediction's plan. It holds the results of asWaitingPod, and is never performed.
+type predictedPod struct {
+	pod *corev1.Pod
+	err error
+}
+
+func (predictedPod) String() string { return "predict the waiting pod" }
 
 // adoptPod makes a waiting pod the attempt's pod and releases its steps, in one patch. UID and
 // Version are preconditions. It first checks that nothing has changed that the pod has read.

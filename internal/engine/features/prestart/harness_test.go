@@ -117,6 +117,7 @@ type harness struct {
 	run     *crds.PipelineRun
 	version int
 	log     []string
+	warnings []string
 	shape   []option // applied to each built pod
 	apiErr  error    // returned by each write
 	access  corev1.PersistentVolumeAccessMode
@@ -130,7 +131,7 @@ func withFixture(t *testing.T, test func(*harness)) {
 		r := &harness{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
 		r.Manager = New(Parts{
 			Pods: indexer.New("pods"), TaskRuns: indexer.New("taskruns"), PipelineRuns: indexer.New("pipelineruns"),
-			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r, Recorder: r,
+			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r,
 			Build: func(_ context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
 				pod := waitingPod(run.Name, r.shape...)
 				pod.OwnerReferences = nil
@@ -185,7 +186,7 @@ func (r *harness) apply(event fifo.DeltaType, object metav1.Object) {
 // sync calls Manager.Sync from within a reconcile, as the controller does, and returns the requeue delay.
 func (r *harness) sync(upcoming ...Upcoming) time.Duration {
 	return must(r.Wrap(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
-		requeue, err := r.Sync(ctx, r.run, upcoming)
+		requeue, err := r.Sync(ctx, r.run, upcoming, func(warning string) { r.warnings = append(r.warnings, warning) })
 		return reconcile.Result{RequeueAfter: requeue}, err
 	})(r.t.Context(), types.NamespacedName{Namespace: "ci", Name: "run"})).RequeueAfter
 }

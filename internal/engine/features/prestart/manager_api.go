@@ -1,6 +1,7 @@
 package prestart
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,12 +48,10 @@ type Parts struct {
 	Pods, TaskRuns, PipelineRuns   *indexer.Indexer
 	TaskRunQueue, PipelineRunQueue handler.Queue
 	Client                         Client
-	// Build returns the waiting pod of a TaskRun, or nil or ErrUnverifiable if the task cannot be prestarted.
+	// Build returns the waiting pod of a TaskRun, or nil if the task cannot be prestarted; see Pod.
 	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
 	// Count is called once for each Outcome of each pod.
 	Count func(waitingpod.Outcome)
-	// Recorder reports on a PipelineRun that a task gets no waiting pod because of ErrUnverifiable.
-	Recorder call.Recorder
 	// PriorityClasses lists the cluster's PriorityClasses. If it is nil, all pods are assumed to have a priority of at least 0.
 	PriorityClasses func(context.Context) ([]schedulingv1.PriorityClass, error)
 	// ManagedBy lists the values of spec.managedBy that this controller handles. Default: crds.ManagedBy.
@@ -98,8 +97,9 @@ func (m *Manager) StepDown() {
 func (m *Manager) HasPods(run types.UID) bool { return m.caches.podsByRunUID.Len(run) > 0 }
 
 // Sync creates the waiting pods of upcoming, and deletes the run's waiting pods that no TaskRun
-// will adopt. If requeue is not zero, the caller should call Sync again after that time.
-func (m *Manager) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming) (requeue time.Duration, err error) {
+// will adopt. If requeue is not zero, the caller should call Sync again after that time. explain receives
+// the reason for each task that gets no waiting pod.
+func (m *Manager) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming, explain func(warning string)) (requeue time.Duration, err error) {
 	state := m.trackRun(run) // before the caches are read, so that the handlers report every later change
 	if len(upcoming) == 0 && !m.HasPods(run.UID) {
 		return 0, nil
@@ -124,7 +124,10 @@ func (m *Manager) Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Up
 		if ctx.Err() != nil {
 			return conflictRetry, nil
 		}
-		next := m.tryCreate(ctx, run, u, o, shortages)
+		next, because := m.tryCreate(ctx, run, u, o, shortages)
+		if because != nil { // it may quote an image from a result
+			explain(secretmarks.Parse(u.Run.Annotations[crds.AnnotationSecretMarks]).Hide(explanation(u.Run.Labels[crds.LabelPipelineTask], because)))
+		}
 		state.attempts[u.Run.Name] = next
 		if next.uncached {
 			a.room--
@@ -200,16 +203,16 @@ func (m *Manager) readClaims(ctx context.Context, pod *corev1.Pod, claims map[st
 }
 
 // tryCreate builds a candidate's pod and creates it if the pod may wait. It returns the candidate's
-// new attempt. An error only delays this candidate.
-func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcoming, o observation, shortages func() []shortage) attempt {
+// new attempt, and the reason if the user can fix what keeps it from having a pod. Any other error only delays this candidate.
+func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcoming, o observation, shortages func() []shortage) (_ attempt, because error) {
 	tries := o.attempts[u.Run.Name].tries
 	pod, err := m.buildPod(ctx, run, u, o)
-	if err == nil && pod == nil {
-		return attempt{closed: true}
+	if err == nil && pod == nil || errors.Is(err, ErrUnverifiable) || errors.As(err, new(IneligibleError)) {
+		return attempt{closed: true}, err
 	}
 	if err == nil {
 		if must, _ := mustGiveWay(footprintOf(pod), shortages(), time.Now()); must {
-			return attempt{tries: tries, notBefore: time.Now().Add(giveWayPause)}
+			return attempt{tries: tries, notBefore: time.Now().Add(giveWayPause)}, nil
 		}
 		_, err = m.parts.Client.CreatePod(ctx, pod, false)
 	}
@@ -218,41 +221,40 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 	case err == nil:
 		m.parts.Count(waitingpod.Created)
 		log.Info("Created a waiting pod")
-		return attempt{tries: tries + 1, uncached: true, closed: true}
-	case errors.Is(err, ErrUnverifiable):
-		about := &corev1.ObjectReference{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Namespace: run.Namespace, Name: run.Name, UID: run.UID}
-		because := secretmarks.Parse(u.Run.Annotations[crds.AnnotationSecretMarks]).Hide(err.Error()) // it may quote an image from a result
-		m.parts.Recorder.Event(about, corev1.EventTypeNormal, "NotPrestarted", fmt.Sprintf("the pod of %q is not prestarted, because %s", u.Run.Name, because))
-		return attempt{closed: true}
+		return attempt{tries: tries + 1, uncached: true, closed: true}, nil
 	case apierrors.IsAlreadyExists(err):
-		return attempt{tries: tries + 1, closed: true}
+		return attempt{tries: tries + 1, closed: true}, nil
 	case call.IsAnswer(err) && !apierrors.IsConflict(err): // a Conflict means that concurrent creates updated a ResourceQuota
 		m.parts.Count(waitingpod.Rejected)
 		log.Info("The waiting pod was rejected; the TaskRun will create its own", "err", err)
-		return attempt{closed: true}
+		// The server's message may quote any part of the pod, so only its reason is shown.
+		return attempt{closed: true}, IneligibleError(fmt.Sprintf("the API server rejected its waiting pod as %s; "+
+			"check the namespace's quota and admission policies", apierrors.ReasonForError(err)))
 	default:
 		log.Info("Cannot create a waiting pod", "err", err)
-		return attempt{tries: tries + 1, notBefore: time.Now().Add(errorRetry << tries)}
+		return attempt{tries: tries + 1, notBefore: time.Now().Add(errorRetry << tries)}, nil
 	}
 }
 
 // buildPod returns nil if the TaskRun must not have a waiting pod.
 func (m *Manager) buildPod(ctx context.Context, run *crds.PipelineRun, u Upcoming, o observation) (*corev1.Pod, error) {
 	pod, err := m.parts.Build(ctx, u.Run)
-	if err != nil || pod == nil || needsOwnResources(pod) {
+	if err != nil || pod == nil {
 		return nil, err
+	} else if needsOwnResources(pod) {
+		return nil, errOwnResources
 	}
 	kind := schema.FromAPIVersionAndKind(crds.APIVersion, crds.KindPipelineRun)
 	pod.OwnerReferences = []metav1.OwnerReference{reconcile.ControllerReference(run, kind)}
 	if err := m.readClaims(ctx, pod, o.claims); err != nil || !followsPredecessors(pod, o.placementsOf(u.After), o.claims) {
-		return nil, err
+		return nil, cmp.Or(err, error(errPlacement))
 	}
 	admitted, err := m.parts.Client.CreatePod(ctx, pod, true)
 	if err != nil {
 		return nil, err
 	}
 	if disturbs, err := m.disturbsOthers(ctx, admitted); disturbs {
-		return nil, err
+		return nil, cmp.Or(err, error(errPriority))
 	}
 	if err := CheckContainers(pod, admitted); err != nil {
 		return nil, err

@@ -10,11 +10,12 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/planner"
+	"millrace/internal/runwarning"
 )
 
 // A Syncer creates the pods of upcoming TaskRuns. It is a [Manager], except in tests of the PipelineRun reconciler.
 type Syncer interface {
-	Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming) (requeue time.Duration, err error)
+	Sync(ctx context.Context, run *crds.PipelineRun, upcoming []Upcoming, explain func(warning string)) (requeue time.Duration, err error)
 	HasPods(run types.UID) bool
 }
 
@@ -33,11 +34,12 @@ func (s syncer) sync(ctx context.Context, p *pipelinerun.Pass) (requeue time.Dur
 	}
 	var upcoming []Upcoming
 	var err error
+	explain := func(warning string) { p.Warn(runwarning.NotPrestarted, warning) }
 	if optedIn {
-		upcoming, err = readAndPredict(ctx, p)
+		upcoming, err = readAndPredict(ctx, p, explain)
 	}
 	if err == nil {
-		requeue, err = s.manager.Sync(ctx, p.Run, upcoming)
+		requeue, err = s.manager.Sync(ctx, p.Run, upcoming, explain)
 	}
 	if err != nil {
 		klog.FromContext(ctx).V(2).Info("Cannot update the run's waiting pods; retrying", "err", err)
@@ -47,12 +49,15 @@ func (s syncer) sync(ctx context.Context, p *pipelinerun.Pass) (requeue time.Dur
 }
 
 // readAndPredict returns the upcoming TaskRuns. It reads the results of completed tasks that they use.
-func readAndPredict(ctx context.Context, p *pipelinerun.Pass) ([]Upcoming, error) {
+func readAndPredict(ctx context.Context, p *pipelinerun.Pass, explain func(warning string)) ([]Upcoming, error) {
 	p.UpdateIndex()
 	declared := cachedDeclarations(p)
 	for range pipelinerun.MaxPlansPerReconcile {
-		upcoming, needed := predict(p.Observation, time.Now(), p.PlannerConfig(), declared)
+		upcoming, warnings, needed := predict(p.Observation, time.Now(), p.PlannerConfig(), declared)
 		if len(needed) == 0 {
+			for _, warning := range warnings {
+				explain(warning)
+			}
 			return upcoming, nil
 		}
 		if err := p.LookUpChildren(ctx, planner.Plan{Results: needed}); err != nil {

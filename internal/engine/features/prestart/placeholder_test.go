@@ -32,7 +32,7 @@ func TestPlaceholderMayReachOnlyArgsAndEnv(t *testing.T) {
 		`env: [{name: A, value: RESULT}], volumeDevices: [{name: v, devicePath: /$(A)}]`:           false,
 		`env: [{name: RESULT, value: a}]`:                                                          false,
 	} {
-		waiting := asWaitingPod(podWithResult(t, fields, variables.Pending), false)
+		waiting, _ := asWaitingPod(podWithResult(t, fields, variables.Pending), false)
 		if got := waiting != nil; got != want {
 			t.Errorf("%s: prestarted is %t, want %t", fields, got, want)
 		} else if got {
@@ -49,7 +49,7 @@ func TestPodIsNotAdoptedIfAWebhookUsedAPlaceholder(t *testing.T) {
 		"only the kubelet can set it": func(p *corev1.PodSpec) { p.Containers[0].VolumeMounts[0].SubPathExpr = "$(A)" },
 		"has copied a placeholder":    func(p *corev1.PodSpec) { p.InitContainers[0].Env = p.Containers[0].Env },
 	} {
-		waiting := asWaitingPod(podWithResult(t, fields, variables.Pending), false)
+		waiting, _ := asWaitingPod(podWithResult(t, fields, variables.Pending), false)
 		webhook(&waiting.Spec)
 		if _, err := compare(waiting, podWithResult(t, fields, "live")); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got the error %v, want %q", err, want)
@@ -62,8 +62,8 @@ func TestPodThatWouldCreateAHostPathIsNotPrestarted(t *testing.T) {
 		p := podWithResult(t, "name: a", "")
 		source := corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/a", Type: &kind}}
 		p.Pod.Spec.Volumes = append(p.Pod.Spec.Volumes, corev1.Volume{Name: "host", VolumeSource: source})
-		if got := asWaitingPod(p, false) != nil; got != want {
-			t.Errorf("type %q: prestarted is %t, want %t", kind, got, want)
+		if waiting, because := asWaitingPod(p, false); (waiting != nil) != want || (because == nil) != want {
+			t.Errorf("type %q: prestarted is %t (%v), want %t", kind, waiting != nil, because, want)
 		}
 	}
 }

@@ -40,21 +40,18 @@ func lateAnnotations() []string {
 	}
 }
 
-// asWaitingPod converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It returns nil if creating the pod
-// early could change what the task or its predecessors do. The caller must also check claimsWithFSGroup.
-func asWaitingPod(built pod.Output, mayShareFiles bool) *corev1.Pod {
-	predicted, shared := built.Pod, sharedVolumesOf(built)
-	sharesFiles := len(built.Workspaces.Registry.Workspaces)+len(claimsWithFSGroup(predicted, built.Input.Config.OpenShift)) > 0 ||
-		slices.ContainsFunc(stepsOf(predicted), shared.changedByStartOf)
-	if sharesFiles && !mayShareFiles || len(built.Claims) > 0 || built.Input.Run.Spec.Debug != nil {
-		return nil
+// asWaitingPod converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It returns nil if the task cannot have one.
+// The error then says why, unless the task's purpose rules it out, as with a breakpoint or a report of failures.
+func asWaitingPod(built pod.Output, mayShareFiles bool) (*corev1.Pod, error) {
+	if built.Input.Run.Spec.Debug != nil || readsLateMetadata(built.Pod) {
+		return nil, nil //nolint:nilnil // there is nothing to fix
 	}
 	p := waitingForm(built, nil)
-	if runsSidecars(predicted) || hasEarlyPlaceholder(p) || readsLateMetadata(predicted) || shared.changedEarlyBy(p) {
-		return nil
+	if err := whyIneligible(built, p, mayShareFiles); err != nil {
+		return nil, err
 	}
 	p.Annotations[crds.AnnotationPodHash] = hashPod(p)
-	return p
+	return p, nil
 }
 
 // waitingForm returns a copy of an ordinary pod without the parts that adoption sets, and with steps that wait for their

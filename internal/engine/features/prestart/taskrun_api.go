@@ -1,6 +1,7 @@
 package prestart
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -24,7 +25,8 @@ import (
 	"millrace/reconcile/call"
 )
 
-// Pod builds the waiting pod of a TaskRun that does not exist yet. It returns nil if the task cannot be prestarted.
+// Pod builds the waiting pod of a TaskRun that does not exist yet. It returns nil if the task cannot be prestarted,
+// with an IneligibleError or ErrUnverifiable if the user can change that.
 // It only reads from the API server, leaves run unchanged, and sets no owner on the pod.
 func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1.Pod, error) {
 	predicted, note, err := predictedRun(run)
@@ -46,16 +48,23 @@ func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1
 		}
 		next = p.Plan(time.Now())
 	}
+	if len(next.Images) > 0 {
+		return nil, errEarlyResult
+	}
 	for _, action := range next.Actions {
-		if create, ok := action.(planner.CreatePod); ok {
-			if applies, err := mayApplyFSGroup(ctx, p, create.Pod); applies {
-				return nil, err
-			}
-			if err := pinImages(ctx, p, create.Pod); err != nil {
-				return nil, err
-			}
-			return create.Pod, nil
+		predicted, ok := action.(predictedPod)
+		if !ok {
+			continue
+		} else if predicted.pod == nil {
+			return nil, predicted.err
 		}
+		if applies, err := mayApplyFSGroup(ctx, p, predicted.pod); applies {
+			return nil, cmp.Or(err, error(errFSGroup))
+		}
+		if err := pinImages(ctx, p, predicted.pod); err != nil {
+			return nil, err
+		}
+		return predicted.pod, nil
 	}
 	return nil, nil //nolint:nilnil // an ineligible task is not an error
 }
@@ -103,7 +112,6 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 	case err != nil:
 		return false, err
 	case because != "":
-		p.Warn(runwarning.WaitingPodReplaced, "the prestarted pod is replaced, because "+because)
 		p.Notes.Put(adoptionError{errors.New(because)})
 		return true, nil
 	}
@@ -143,6 +151,7 @@ func (a discardPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, 
 	switch err := p.API.DiscardPod(ctx, p.Named(a.Name), a.UID, a.Version); {
 	case err == nil:
 		klog.FromContext(ctx).V(2).Info("Deleted a waiting pod instead of adopting it", "pod", a.Name, "because", a.Because)
+		p.Warn(runwarning.WaitingPodReplaced, "the prestarted pod is replaced, because "+a.Because+"; the task only starts later, so nothing needs a fix")
 		p.Waiting = nil
 		return false, nil
 	case apierrors.IsNotFound(err), apierrors.IsConflict(err):

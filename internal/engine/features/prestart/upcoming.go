@@ -18,48 +18,70 @@ import (
 // maxUpcoming bounds the TaskRuns that one reconcile predicts, however wide the pipeline is.
 const maxUpcoming = 64
 
-// predict returns the TaskRuns that will start when the running ones have completed, or else the children whose
-// results must be read first. It uses its own DAG and variables, so no placeholder can reach a real child.
-func predict(o planner.Observation, now time.Time, config *planner.Config, declared declaredResults) (upcoming []Upcoming, needed []string) {
+// predict returns the TaskRuns that will start when the running ones have completed, and why other such tasks get no waiting pod. It may
+// instead return the children whose results must be read first. It uses its own DAG and variables, so no placeholder can reach a real child.
+func predict(o planner.Observation, now time.Time, config *planner.Config, declared declaredResults) (upcoming []Upcoming, warnings, needed []string) {
 	run := o.Run
 	if run.Status.PipelineSpec == nil || run.IsDone() || run.IsCancelled() || run.DeletionTimestamp != nil || o.DecodeErr != nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	p := &planner.Planner{Observation: o, Now: now, Config: config}
 	if p.LoadPipeline(run.Status.PipelineSpec) != nil || len(p.DAG.Restore()) > 0 || p.DAG.Evaluate() != nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	tasks := upcomingTasks(p.DAG, maxUpcoming, declared)
 	if needed := p.DAG.NeededResults(); len(needed) > 0 {
-		return nil, needed
+		return nil, nil, needed
 	}
 	for _, t := range tasks {
-		upcoming = append(upcoming, predictTaskRuns(p, t, maxUpcoming-len(upcoming))...)
+		runs, because := predictTaskRuns(p, t, maxUpcoming-len(upcoming))
+		if upcoming = append(upcoming, runs...); because != "" {
+			warnings = append(warnings, explanation(t.Name, because))
+		}
 	}
-	return upcoming, nil
+	return upcoming, append(warnings, tasksBehindOtherKinds(p.DAG)...), nil
 }
 
-// predictTaskRuns builds up to limit children of t. It reports no error, because the real attempt
+// tasksBehindOtherKinds returns a warning for each task that waits for a running custom task or nested pipeline.
+func tasksBehindOtherKinds(d *dag.DAG) (warnings []string) {
+	const because IneligibleError = "it depends directly on a custom task or a nested pipeline; the task only starts later, so nothing needs a fix"
+	isOtherKind := func(other *dag.Task) bool { return other.State == dag.Running && other.Kind() != crds.KindTaskRun }
+	for _, t := range d.Order {
+		if t.State == dag.Waiting && t.Kind() == crds.KindTaskRun && d.AnyDependency(t, isOtherKind) {
+			warnings = append(warnings, explanation(t.Name, because))
+		}
+	}
+	return warnings
+}
+
+// predictTaskRuns builds up to limit children of t. It reports no failure, because the real attempt
 // to start the task will.
-func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []Upcoming) {
+func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []Upcoming, because IneligibleError) {
 	combinations, f := p.DAG.Scope.Combinations(t.Node)
-	if f != nil || t.DynamicMatrix && expand.HasPending(combinations) { // the children's names depend on their number
-		return nil
+	if t.DynamicMatrix && expand.HasPending(combinations) { // the children's names depend on their number
+		return nil, errEarlyResult
+	} else if f != nil {
+		return nil, ""
 	}
 	for i, combination := range combinations[:min(limit, t.MaxChildren, len(combinations))] {
 		name := runinfo.ChildName(p.Run, t.Name, i, len(combinations))
 		run, err := p.ChildBuilder.TaskRun(children.Request{
 			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), Results: p.DAG.Results,
 		})
-		if err != nil || p.DAG.Scope.Vars.Overspent() != nil || expand.HasPending(run.Spec.TaskRef) || run.Annotations[crds.AnnotationConcurrencyGroup] != "" {
-			return nil
+		switch {
+		case err != nil || p.DAG.Scope.Vars.Overspent() != nil:
+			return nil, ""
+		case expand.HasPending(run.Spec.TaskRef):
+			return nil, errEarlyResult
+		case run.Annotations[crds.AnnotationConcurrencyGroup] != "":
+			return nil, errConcurrencyGroup
 		}
 		if p.Run.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles {
 			run.Annotations[crds.AnnotationPrestart] = crds.PrestartSharedFiles
 		}
 		upcoming = append(upcoming, Upcoming{Run: run, After: t.After})
 	}
-	return upcoming
+	return upcoming, ""
 }
 
 // An upcomingTask is expected to start as soon as the TaskRuns in After have completed.

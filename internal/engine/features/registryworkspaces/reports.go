@@ -13,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/runwarning"
 )
 
 // A pullReport is the termination message of a successful pull.
@@ -53,7 +54,7 @@ func addPullReport(status crds.TaskRunStatus, pod *corev1.Pod, missing string) c
 		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceProblems: problems.String()})
 	}
 	if warning := join(problems.Incomplete, report.Warning); warning != "" {
-		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusWorkspaceWarning: warning})
+		status.Annotations = runwarning.Add(status.Annotations, runwarning.Warning{Reason: runwarning.WorkspaceFilesDiffer, Message: warning})
 	}
 	return status
 }

@@ -35,7 +35,7 @@ func markForeignClaims(ctx context.Context, p *taskrun.Pass, pod *corev1.Pod) (r
 		switch err := markClaim(ctx, p.API.Core(), p.Run, claim.ClaimName); {
 		case err == nil, apierrors.IsNotFound(err):
 		case apierrors.IsForbidden(err): // a controller that may not patch PVCs cannot reuse them either
-			message := fmt.Sprintf("cannot record that this run mounts the PVC %q: %v", claim.ClaimName, err)
+			message := fmt.Sprintf("cannot record that this run mounts the PVC %q: %v; let the controller patch PVCs", claim.ClaimName, err)
 			p.Warn(runwarning.ClaimNotMarked, message)
 		default:
 			return false, fmt.Errorf("mark PersistentVolumeClaim: %w", err)

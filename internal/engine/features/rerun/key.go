@@ -20,6 +20,7 @@ import (
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/origin"
+	"millrace/internal/runwarning"
 )
 
 // This file implements crds.AnnotationReuseKey. It differs from a rerun in three ways. The run executes its own pipeline
@@ -40,6 +41,7 @@ func (query) String() string { return "find the latest run with the same reuse k
 type answer struct {
 	Pending     []resolution.Outcome // definitions that a resolver is still fetching; if there are any, no other field is set
 	Annotations map[string]string    // for the run's status
+	NothingToReuse bool // every task runs, as the user expects: the earlier run has no work to reuse, or the user has asked for that
 	Reserve     *reserveSource       // nil if every task runs, and once the action has succeeded
 }
 
@@ -54,8 +56,15 @@ func (a reserveSource) String() string { return "reserve PipelineRun " + a.Sourc
 func storeAnswer(p *planner.Planner, started *crds.PipelineRun) *failure.Failure {
 	if a := notes.Get[*answer](p.Notes); a != nil {
 		maps.Copy(started.Status.Annotations, a.Annotations)
+		if why := a.Annotations[crds.StatusNotReused]; why != "" && !a.NothingToReuse {
+			started.Status.Annotations = runwarning.Add(started.Status.Annotations, notReused(why))
+		}
 	}
 	return nil
+}
+
+func notReused(why string) runwarning.Warning {
+	return runwarning.Warning{Reason: runwarning.NotReused, Message: "every task runs: " + why}
 }
 
 // prepareReuse plans what a run with a reuse key needs before it starts.

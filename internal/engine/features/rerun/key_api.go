@@ -53,6 +53,7 @@ func (r loader) findReuse(ctx context.Context, q *query) (*answer, error) {
 	if source == nil {
 		return reuse, err
 	}
+	reuse.NothingToReuse = pac.AsksForFullRun(r.Run) || !source.IsFailed()
 	if pac.AsksForFullRun(r.Run) {
 		return reuseNothing(reuse, "the comment /test runs every task"), nil
 	}
@@ -97,6 +98,7 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 	case problem != "" || err != nil:
 		return problem, err
 	case len(plan.Reused) == 0:
+		reuse.NothingToReuse = true
 		return "it has no succeeded task to reuse", nil
 	case onlyJudgesIgnoredFailures(source, plan):
 		return "its finally tasks would only see its ignored failures again", nil

@@ -122,6 +122,7 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 	maps.Copy(s.Annotations, own.Continuing(earlier).Record())
 	if d.Obstacle != "" { // the rerun becomes an ordinary run; see rerunplan.Requested
 		s.Annotations[crds.StatusNotReused] = fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, d.Obstacle)
+		s.Annotations = runwarning.Add(s.Annotations, notReused(s.Annotations[crds.StatusNotReused]))
 		return "", nil
 	}
 	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" {

@@ -17,7 +17,9 @@ import (
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
-func TaskRuns() taskrun.Feature { return taskrun.Feature{Pod: pod.Feature{Resize: resize}} }
+func TaskRuns() taskrun.Feature {
+	return taskrun.Feature{Pod: pod.Feature{Resize: resize}, BeforePodStarts: warnIfIgnored}
+}
 
 func resize(d *pod.Draft) {
 	if reservesLargestStep(d.Input) {
@@ -29,11 +31,13 @@ func resize(d *pod.Draft) {
 // reservesLargestStep reports whether the pod should request only as much as its largest step. It is false if the
 // TaskRun sets computeResources, which already gives the total for all steps.
 func reservesLargestStep(in pod.Input) bool {
-	if total := in.Run.Spec.ComputeResources; total != nil && len(total.Requests)+len(total.Limits) > 0 {
-		return false
-	}
 	value := in.Run.Annotations[crds.AnnotationReserveLargestStep]
-	return value == "true" || value != "false" && in.Config.ReserveLargestStep
+	return !hasTotal(in.Run) && (value == "true" || value != "false" && in.Config.ReserveLargestStep)
+}
+
+func hasTotal(run *crds.TaskRun) bool {
+	total := run.Spec.ComputeResources
+	return total != nil && len(total.Requests)+len(total.Limits) > 0
 }
 
 // A share is one container's part of the pod's request, in millicores or bytes.

@@ -1,0 +1,28 @@
+package describe
+
+import (
+	"fmt"
+
+	"millrace/internal/base/collect"
+	"millrace/internal/runwarning"
+)
+
+// runWarnings returns a line for each warning that the controller has stored on the run or on a run below it. Tasks that have the same
+// warning share one line.
+func runWarnings(root *Task) []string {
+	var warnings runwarning.List
+	paths := map[runwarning.Warning][]string{}
+	walkWithRoot(root, "", func(path string, t *Task) {
+		for _, w := range t.warnings {
+			if paths[w] = append(paths[w], path); len(paths[w]) == 1 {
+				warnings = append(warnings, w)
+			}
+		}
+	})
+	return collect.Map(warnings, func(w runwarning.Warning) string {
+		if paths[w][0] == "" { // the root comes first
+			return fmt.Sprintf("%s: %s", w.Reason, w.Message)
+		}
+		return fmt.Sprintf("%s in %s: %s", w.Reason, collect.List(paths[w]), w.Message)
+	})
+}

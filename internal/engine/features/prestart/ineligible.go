@@ -1,0 +1,61 @@
+package prestart
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/engine/taskrun/pod"
+)
+
+// An IneligibleError says why a task gets no waiting pod, and then what would change that. Its text follows "because".
+type IneligibleError string
+
+func (e IneligibleError) Error() string { return string(e) }
+
+// These are the reasons that do not depend on the pod's details.
+const (
+	errConcurrencyGroup IneligibleError = "it is in a concurrency group; move the group to the PipelineRun"
+	errEarlyResult      IneligibleError = "it uses a result outside a step's command, args, script, env and when; pass the result only there"
+	errFSGroup          IneligibleError = "its pod has an fsGroup and a PVC; set fsGroupChangePolicy: OnRootMismatch beside fsGroup"
+	errOwnResources     IneligibleError = "its pod needs a volume or a device of its own; use a workspace of the pipeline instead"
+	errPlacement        IneligibleError = "it mounts a PVC that it cannot share with a running task before it; give both tasks the workspace, " +
+		"and keep coscheduling on, or use a ReadWriteMany PVC"
+	errPriority IneligibleError = "its pod could preempt other pods, or has a scheduling gate; give its PriorityClass preemptionPolicy: Never, " +
+		"and queue the PipelineRun instead of its pods"
+)
+
+// explanation returns the warning for a task that gets no waiting pod.
+func explanation(task string, because error) string {
+	text := fmt.Sprintf("task %q is not prestarted, because %v", task, because)
+	if errors.Is(because, ErrUnverifiable) {
+		text += "; name images by digest, and let the task read only existing Secrets, ConfigMaps and PVCs"
+	}
+	return text
+}
+
+// whyIneligible returns the reason for which creating waiting, the waiting form of a pod, early could change what the task or its predecessors do.
+// It returns nil if there is none. The caller must also check claimsWithFSGroup.
+func whyIneligible(built pod.Output, waiting *corev1.Pod, mayShareFiles bool) error {
+	predicted, shared := built.Pod, sharedVolumesOf(built)
+	sharesFiles := len(built.Workspaces.Registry.Workspaces)+len(claimsWithFSGroup(predicted, built.Input.Config.OpenShift)) > 0 ||
+		slices.ContainsFunc(stepsOf(predicted), shared.changedByStartOf)
+	switch {
+	case len(built.Claims) > 0:
+		return errOwnResources
+	case runsSidecars(predicted):
+		return IneligibleError("it has a sidecar, which would start early; start that program in a step instead")
+	case hasEarlyPlaceholder(waiting):
+		return errEarlyResult
+	case sharesFiles && !mayShareFiles:
+		return IneligibleError(fmt.Sprintf("it shares files with earlier tasks; set %s to %s", crds.AnnotationPrestart, crds.PrestartSharedFiles))
+	case shared.changedEarlyBy(waiting):
+		return IneligibleError("starting its pod would create a directory in a shared volume; mount the whole volume, " +
+			"and set runAsUser or runAsNonRoot for a step whose workingDir is in it")
+	default:
+		return nil
+	}
+}
