@@ -106,7 +106,7 @@ func (s registrySpace) lostFilesStopTheirUsers(cli string) {
 	s.must("delete", "pod", "r-scan-pod", "--force")
 	s.completes("pipelinerun/r", "", "Failed", `task "gate": `+lost+"; run that task again")
 	s.wantOut("r-clean", "built")
-	if out, _ := millrace(s.t, cli, "describe", "-n", s.ns, "r"); !strings.Contains(out, "Files of clean: the changes of task") {
+	if out, _ := millrace(s.t, cli, "describe", "-n", s.ns, "r"); !strings.Contains(out, "WorkspaceFilesDiffer in clean: the changes of task") {
 		s.t.Errorf("describe does not say that finally missed files:\n%s", out)
 	}
 	second := s.rerunFailed(cli, "r")

@@ -70,7 +70,9 @@ func (r *validationReport) warnUnusedOnPipeline(run *crds.PipelineRun, spec *crd
 	for i, override := range run.Spec.TaskRunSpecs {
 		if meta := override.Metadata; meta != nil && len(meta.Annotations) > 0 {
 			parent := field.NewPath("spec", "taskRunSpecs").Index(i)
-			mayRetry := hasTask(spec, func(t crds.PipelineTask) bool { return t.Name == override.PipelineTaskName && (t.Retries > 0 || isNested(&t)) })
+			mayRetry := hasTask(spec, func(t crds.PipelineTask) bool {
+				return t.Name == override.PipelineTaskName && (t.Retries > 0 || isNested(&t))
+			})
 			r.warnUnusedOnTask(meta.Annotations, mayRetry, parent)
 			r.warnUnusedOptions(meta.Annotations, parent)
 		}

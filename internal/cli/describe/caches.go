@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"millrace/internal/api/validation"
 	"millrace/internal/cli/terminal"
 )
 
@@ -28,12 +27,4 @@ func cacheNotes(root *Task) (notes, warnings []string) {
 		}
 	})
 	return notes, warnings
-}
-
-// unknownCacheTasks repeats a check that admission cannot make for a referenced Pipeline.
-func unknownCacheTasks(snap *snapshot) []string {
-	if run := snap.pipelineRun; run != nil && run.Status.PipelineSpec != nil && len(run.OwnerReferences) == 0 {
-		return validation.CacheTasks(run.Annotations, run.Status.PipelineSpec)
-	}
-	return nil
 }

@@ -34,6 +34,9 @@ func (t *Task) hideSecrets(secrets secretmarks.Set) {
 	if t.failure != nil {
 		t.failure.Message = secrets.Hide(t.failure.Message)
 	}
+	for i, w := range t.warnings {
+		t.warnings[i].Message = secrets.Hide(w.Message)
+	}
 	t.When = slices.Clone(t.When)
 	for i, when := range t.When {
 		t.When[i].Input, t.When[i].CEL, t.When[i].Values = secrets.Hide(when.Input), secrets.Hide(when.CEL), collect.Map(when.Values, secrets.Hide)

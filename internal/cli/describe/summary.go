@@ -14,8 +14,8 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/stepusage"
 	"millrace/internal/runwarning"
+	"millrace/internal/stepusage"
 )
 
 // A Summary describes a run. Its JSON form is the output of -o json.
@@ -93,16 +93,16 @@ type Task struct {
 	// Caches reports on the build caches of a completed TaskRun.
 	Caches []cachespec.Report `json:"caches,omitempty"`
 
-	end          time.Time // when it completed or, until then, now; zero if unknown
-	needs        []*Task   // the tasks that it depends on
-	critical     []*Task   // the critical path through Tasks
-	failure      *Failure
-	wait         wait   // zero unless Detail explains a wait that the run's condition does not
-	failedFirst  string // the value of crds.StatusFailedFirst
-	results      []crds.TaskRunResult
-	stoppedPods  []string // the pods that a timeout or cancellation stopped after a step had started
-	warnings runwarning.List
-	debuggedPod  string   // the TaskRun's pod, set only while the TaskRun is running under millrace run --debug
+	end         time.Time // when it completed or, until then, now; zero if unknown
+	needs       []*Task   // the tasks that it depends on
+	critical    []*Task   // the critical path through Tasks
+	failure     *Failure
+	wait        wait   // zero unless Detail explains a wait that the run's condition does not
+	failedFirst string // the value of crds.StatusFailedFirst
+	results     []crds.TaskRunResult
+	stoppedPods []string // the pods that a timeout or cancellation stopped after a step had started
+	warnings    runwarning.List
+	debuggedPod string // the TaskRun's pod, set only while the TaskRun is running under millrace run --debug
 }
 
 const kindMatrix = "Matrix"
@@ -211,7 +211,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	s.Failures = collectFailures(s.Task)
 	s.Results = collect.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })
 	s.cacheNotes, s.Warnings = cacheNotes(s.Task)
-	s.Warnings = slices.Concat(s.Warnings, runWarnings(s.Task), unknownCacheTasks(snap))
+	s.Warnings = slices.Concat(s.Warnings, runWarnings(s.Task))
 	if snap.podsErr != nil {
 		s.Warnings = append(s.Warnings, "Cannot list pods, so the wait for a node counts as pod start: "+snap.podsErr.Error())
 	}

@@ -17,6 +17,7 @@ import (
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/retrywait"
+	"millrace/internal/runwarning"
 	"millrace/internal/stepusage"
 )
 
@@ -51,6 +52,7 @@ func attempts(tr *crds.TaskRun) []crds.TaskRunStatus {
 }
 
 func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
+	warnings := runwarning.Of(tr.Status.Annotations)
 	if failed, ok := retrywait.FailedAttempt(tr.Status); ok {
 		waiting := *tr
 		waiting.Status = crds.TaskRunStatus{Conditions: tr.Status.Conditions, RetriesStatus: append(slices.Clip(tr.Status.RetriesStatus), failed)}
@@ -58,7 +60,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 		tr = &waiting
 	}
 	t := newRunTask(crds.KindTaskRun, tr.Succeeded())
-	t.Retries, t.results = len(tr.Status.RetriesStatus), tr.Status.Results
+	t.Retries, t.results, t.warnings = len(tr.Status.RetriesStatus), tr.Status.Results, warnings
 	t.TransferSeconds, _ = strconv.ParseFloat(cmp.Or(tr.Status.Annotations[crds.StatusWorkspaceSeconds], "0"), 64)
 	_ = json.Unmarshal([]byte(tr.Status.Annotations[crds.StatusCaches]), &t.Caches) // most runs have none
 	t.Usage = stepusage.Of(tr.Status)

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/runwarning"
 	"millrace/test/util/require"
 )
 
@@ -47,12 +48,15 @@ func TestRetryShowsTheMessageOfAnAttemptWithoutASpecificReason(t *testing.T) {
 	}
 }
 
-func TestEachWarningAboutFilesIsShownOnce(t *testing.T) {
-	join := &Task{Name: "join", filesWarning: "merged"}
-	nested := &Task{Name: "in", Tasks: []*Task{{Name: "b", filesWarning: "merged"}}}
-	root := &Task{Name: "run", Tasks: []*Task{{Name: "a"}, join, nested, {Name: "z", filesWarning: "lost"}}}
-	for task, want := range map[*Task][]string{root: {"Files of join, in/b: merged", "Files of z: lost"}, join: {"Files of join: merged"}} {
-		if got := filesWarnings(task); !slices.Equal(got, want) {
+func TestEachWarningIsShownOnce(t *testing.T) {
+	merged := runwarning.Of(map[string]string{crds.StatusWorkspaceWarning: "merged"}) // as 0.7.0 stored it
+	join := &Task{Name: "join", warnings: merged}
+	nested := &Task{Name: "in", Tasks: []*Task{{Name: "b", warnings: merged}}}
+	root := &Task{Name: "run", Tasks: []*Task{{Name: "a"}, join, nested}, warnings: runwarning.List{{Reason: runwarning.NotReused, Message: "why"}}}
+	for task, want := range map[*Task][]string{
+		root: {"NotReused: why", "WorkspaceFilesDiffer in join, in/b: merged"}, join: {"WorkspaceFilesDiffer: merged"},
+	} {
+		if got := runWarnings(task); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

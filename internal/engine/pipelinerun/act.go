@@ -18,7 +18,6 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -200,10 +199,8 @@ func errNameInUse(kind, name string) error {
 }
 
 func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) error {
-	if !p.Run.HasStarted() && action.Status.StartTime != nil { // the run has now inherited its Pipeline's annotations
-		for _, warning := range beside.AnnotationWarnings(crds.KindPipelineRun, p.Run) {
-			p.Warn(runwarning.InvalidAnnotation, warning)
-		}
+	if p.Run.Status.PipelineSpec == nil && action.Status.PipelineSpec != nil {
+		p.r.runClient.WarnAtStart(p.Run, action.Status.PipelineSpec, p.Defaults, p.Warn)
 	}
 	warnings := p.r.store.updateWarnings(p.Key, p.Run.UID, slices.Clip)
 	action.Status.Annotations = runclient.WithWarnings(p.Run.Status.Annotations, action.Status.Annotations, warnings)

@@ -1,10 +1,17 @@
 package runclient
 
 import (
+	"maps"
+	"slices"
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/api/validation"
 	"millrace/internal/base/secretmarks"
+	"millrace/internal/engine/beside"
 	"millrace/internal/runwarning"
 )
 
@@ -15,6 +22,24 @@ func (s *Runs[T, R]) Warn(run R, reason runwarning.Reason, message string) (_ ru
 		s.announce(run, w)
 	}
 	return w, !run.IsDone()
+}
+
+// WarnAtStart passes on what admission would have said about a run's annotations, which a program that creates runs does not show.
+// Call it for the write that stores the run's definition, when the run has inherited that definition's annotations. pipeline is nil for a TaskRun.
+func (s *Runs[T, R]) WarnAtStart(run R, pipeline *crds.PipelineSpec, defaults map[string]string, warn func(runwarning.Reason, string)) {
+	for _, message := range beside.AnnotationWarnings(s.Kind, run) {
+		warn(runwarning.InvalidAnnotation, message)
+	}
+	// A pipeline's annotations and a namespace's defaults are meant for the runs that they suit.
+	if slices.ContainsFunc(run.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return strings.HasPrefix(o.APIVersion, crds.Group+"/") }) {
+		return
+	}
+	own, annotations := R(new(*run)), maps.Clone(run.GetAnnotations())
+	maps.DeleteFunc(annotations, func(name, value string) bool { return value != "" && defaults[name] == value })
+	own.SetAnnotations(annotations)
+	for _, message := range validation.NoEffect(own, pipeline) {
+		warn(runwarning.AnnotationIgnored, message)
+	}
 }
 
 // WithWarnings returns the status annotations to write. They keep the stored warnings, even if the planned ones start afresh for a retry.

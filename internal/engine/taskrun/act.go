@@ -21,7 +21,6 @@ import (
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -185,10 +184,8 @@ func (p *Pass) confirmRunUnchanged(ctx context.Context) error {
 }
 
 func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) error {
-	if !p.Run.HasStarted() && action.Status.StartTime != nil { // the run has now inherited its Task's annotations
-		for _, warning := range beside.AnnotationWarnings(crds.KindTaskRun, p.Run) {
-			p.Warn(runwarning.InvalidAnnotation, warning)
-		}
+	if p.Run.Status.TaskSpec == nil && action.Status.TaskSpec != nil {
+		p.r.runClient.WarnAtStart(p.Run, nil, p.Defaults, p.Warn)
 	}
 	action.Status.Annotations = runclient.WithWarnings(p.Run.Status.Annotations, action.Status.Annotations, p.store.getActiveState(p.Key).warnings)
 	sent := beside.WithContainerTimes(p.Run, action.Status)

@@ -19,7 +19,9 @@ import (
 func TestMain(m *testing.M) {
 	taskrun.AllFeatures = features.ForTaskRuns(features.Parts{})
 	taskrun.WaitingPod = waitingPod
-	taskrun.IsUnverifiable = func(err error) bool { return errors.Is(err, prestart.ErrUnverifiable) || errors.As(err, new(prestart.IneligibleError)) }
+	taskrun.IsUnverifiable = func(err error) bool {
+		return errors.Is(err, prestart.ErrUnverifiable) || errors.As(err, new(prestart.IneligibleError))
+	}
 	taskrun.QueuedNote = &concurrency.Wait{Message: "queued"}
 	os.Exit(m.Run())
 }

@@ -35,7 +35,8 @@ func must[T any](v T, err error) T {
 }
 
 func upcoming(name string, after ...string) Upcoming {
-	return Upcoming{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name}}, After: after}
+	meta := metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: map[string]string{crds.LabelPipelineTask: name}}
+	return Upcoming{Run: &crds.TaskRun{ObjectMeta: meta}, After: after}
 }
 
 func childMeta(name string) metav1.ObjectMeta {
@@ -117,7 +118,6 @@ type harness struct {
 	run     *crds.PipelineRun
 	version int
 	log     []string
-	warnings []string
 	shape   []option // applied to each built pod
 	apiErr  error    // returned by each write
 	access  corev1.PersistentVolumeAccessMode
@@ -186,7 +186,7 @@ func (r *harness) apply(event fifo.DeltaType, object metav1.Object) {
 // sync calls Manager.Sync from within a reconcile, as the controller does, and returns the requeue delay.
 func (r *harness) sync(upcoming ...Upcoming) time.Duration {
 	return must(r.Wrap(func(ctx context.Context, _ types.NamespacedName) (reconcile.Result, error) {
-		requeue, err := r.Sync(ctx, r.run, upcoming, func(warning string) { r.warnings = append(r.warnings, warning) })
+		requeue, err := r.Sync(ctx, r.run, upcoming, func(warning string) { r.logf("%s", warning) })
 		return reconcile.Result{RequeueAfter: requeue}, err
 	})(r.t.Context(), types.NamespacedName{Namespace: "ci", Name: "run"})).RequeueAfter
 }
@@ -235,10 +235,6 @@ func (r *harness) ReadInputs(_ context.Context, admitted *corev1.Pod) (Inputs, e
 		return nil, fmt.Errorf("%w: %s", ErrUnverifiable, source)
 	}
 	return Inputs{"Secret/login": "7"}, nil
-}
-
-func (r *harness) Event(_ runtime.Object, _, reason, message string) {
-	r.logf("%s: %s", reason, message)
 }
 
 type loggingQueue struct{ *harness }

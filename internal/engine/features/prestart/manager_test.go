@@ -277,7 +277,7 @@ func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T
 
 // Guarantee 9: the pod is judged as admission would change it.
 func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
-	const rejected = `NotPrestarted: the pod of "b" is not prestarted, because a change to its inputs could go unnoticed: `
+	const rejected = `task "b" is not prestarted, because a change to its inputs could go unnoticed: `
 	image := func(name string) option { return func(p *corev1.Pod) { p.Spec.Containers[0].Image = name } }
 	csi := corev1.Volume{Name: "vault", VolumeSource: corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}}
 	for _, tc := range []struct {
@@ -294,10 +294,12 @@ func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 			r.sync(upcoming("b", "a"))
 			r.sync(upcoming("b", "a")) // the decision is final
-			r.expect(tc.want)
+			r.expect(tc.want + map[bool]string{true: unverifiableFix}[strings.HasPrefix(tc.want, rejected)])
 		})
 	}
 }
+
+const unverifiableFix = "; name images by digest, and let the task read only existing Secrets, ConfigMaps and PVCs"
 
 func TestEventHidesASecretFromAResult(t *testing.T) {
 	const token = "7fQx2mVd9kLp4sR"
@@ -307,8 +309,8 @@ func TestEventHidesASecretFromAResult(t *testing.T) {
 		b := upcoming("b", "a")
 		b.Run.Annotations = map[string]string{crds.AnnotationSecretMarks: secretmarks.Of(token).String()}
 		r.sync(b)
-		r.expect(`NotPrestarted: the pod of "b" is not prestarted, because a change to its inputs could go unnoticed: ` +
-			`a webhook has added the container "agent-***"`)
+		r.expect(`task "b" is not prestarted, because a change to its inputs could go unnoticed: ` +
+			`a webhook has added the container "agent-***"` + unverifiableFix)
 	})
 }
 
@@ -320,7 +322,7 @@ func TestPodWithAReadWriteOncePodPVCIsNotPrestarted(t *testing.T) {
 		want   string
 	}{
 		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOnce, "get disk, create b-pod, created"},
-		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOncePod, "get disk"},
+		{[]option{inGroup, mounts("disk")}, corev1.ReadWriteOncePod, "get disk, " + explanation("b", errPlacement)},
 	} {
 		withFixture(t, func(r *harness) {
 			r.shape, r.access = tc.shape, tc.access

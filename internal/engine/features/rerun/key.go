@@ -39,10 +39,10 @@ func (query) String() string { return "find the latest run with the same reuse k
 
 // An answer is the note for a query. It is stored by the status write that starts the run, so a crash cannot leave half of it.
 type answer struct {
-	Pending     []resolution.Outcome // definitions that a resolver is still fetching; if there are any, no other field is set
-	Annotations map[string]string    // for the run's status
-	NothingToReuse bool // every task runs, as the user expects: the earlier run has no work to reuse, or the user has asked for that
-	Reserve     *reserveSource       // nil if every task runs, and once the action has succeeded
+	Pending        []resolution.Outcome // definitions that a resolver is still fetching; if there are any, no other field is set
+	Annotations    map[string]string    // for the run's status
+	NothingToReuse bool                 // every task runs, as the user expects: the earlier run has no work to reuse, or the user has asked for that
+	Reserve        *reserveSource       // nil if every task runs, and once the action has succeeded
 }
 
 // reserveSource makes a run the only one that continues Source, and an owner of the PVCs of Source.
