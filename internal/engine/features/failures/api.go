@@ -2,6 +2,7 @@ package failures
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun"
+	"millrace/reconcile/call"
 )
 
 // addCause adds causeResult to the results of a failed child, if a finally task can read it.
@@ -48,7 +50,9 @@ func explain(ctx context.Context, p *pipelinerun.Pass, parent *crds.PipelineRun,
 			if err == nil {
 				more, err = explain(ctx, p, run, inner, label+"/")
 			}
-			if err != nil && !apierrors.IsNotFound(err) {
+			if _, undecodable := errors.AsType[*call.UnreadableError](err); undecodable { // reading it again cannot help
+				more = []string{entry(label+"/"+ref.PipelineTaskName, "Unknown", fmt.Sprintf("%s %q cannot be decoded", ref.Kind, ref.Name))}
+			} else if err != nil && !apierrors.IsNotFound(err) {
 				return nil, fmt.Errorf("read why %s failed: %w", ref.Name, err)
 			}
 			entries = append(entries, more...)
