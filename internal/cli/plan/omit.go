@@ -121,7 +121,7 @@ func keepOrder(spec *crds.PipelineSpec, args Arguments) {
 // keeps those given with -p or -w. Call it after the run's definitions are embedded.
 func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 	spec := run.Spec.PipelineSpec
-	u := inputUsage{specs: indexParams(visibleParams(spec.Params, run.Spec.Params)), params: map[string]bool{}, workspaces: map[string]bool{}}
+	u := usageByTasks(&run.Spec)
 	for _, assignment := range args.Params {
 		name, _, _ := strings.Cut(assignment, "=")
 		u.scan("$(params."+name+")", nil)
@@ -130,23 +130,13 @@ func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 		name, _, _ := strings.Cut(assignment, "=")
 		u.workspaces[name] = true
 	}
-	for _, t := range runspec.Tasks(spec) {
-		u.scanTask(t)
-	}
 	spec.Workspaces = slices.DeleteFunc(spec.Workspaces, func(w crds.PipelineWorkspaceDeclaration) bool { return !u.workspaces[w.Name] })
 	run.Spec.Workspaces = slices.DeleteFunc(run.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return !u.workspaces[b.Name] })
 
 	u.scan([]any{
 		run.Annotations[crds.AnnotationConcurrencyGroup], run.Spec.Workspaces, run.Spec.TaskRunTemplate, run.Spec.TaskRunSpecs, spec.DisplayName, spec.Results,
 	}, nil)
-	for count := -1; count != len(u.params); { // repeat until nothing is added, because a param's default can refer to other params
-		count = len(u.params)
-		for _, p := range spec.Params {
-			if u.params[p.Name] {
-				u.scan(p.Default, nil)
-			}
-		}
-	}
+	u.scanDefaults(spec.Params)
 	spec.Params = slices.DeleteFunc(spec.Params, func(p crds.ParamSpec) bool { return !u.params[p.Name] })
 	run.Spec.Params = slices.DeleteFunc(run.Spec.Params, func(p crds.Param) bool { return !u.params[p.Name] })
 }
@@ -155,6 +145,26 @@ func dropUnusedInputs(run *crds.PipelineRun, args Arguments) {
 type inputUsage struct {
 	specs              paramIndex
 	params, workspaces map[string]bool
+}
+
+func usageByTasks(run *crds.PipelineRunSpec) inputUsage {
+	u := inputUsage{specs: indexParams(visibleParams(run.PipelineSpec.Params, run.Params)), params: map[string]bool{}, workspaces: map[string]bool{}}
+	for _, t := range runspec.Tasks(run.PipelineSpec) {
+		u.scanTask(t)
+	}
+	return u
+}
+
+// scanDefaults adds the params that the defaults of used params refer to, directly or not.
+func (u inputUsage) scanDefaults(specs crds.ParamSpecs) {
+	for count := -1; count != len(u.params); {
+		count = len(u.params)
+		for _, p := range specs {
+			if u.params[p.Name] {
+				u.scan(p.Default, nil)
+			}
+		}
+	}
 }
 
 func (u inputUsage) scanTask(t *crds.PipelineTask) {

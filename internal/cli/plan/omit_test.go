@@ -121,3 +121,17 @@ func TestInvalidOmissionsSuggestAFix(t *testing.T) {
 	_, err = build(t, withSpec("PipelineRun", "r", `pipelineRef: {name: p}`), "", skip())
 	expectError(t, err, `--skip: the files do not define the Pipeline of PipelineRun "r"; add the definition with -f`)
 }
+
+func TestResultFlagReplacesAResultInAParamDefault(t *testing.T) {
+	files := withSpec("Pipeline", "p", `params: [{name: tag, default: $(tasks.version.results.tag)}, {name: unused, default: $(tasks.version.results.other)}],
+  tasks: [{name: version, taskRef: {name: t}}, {name: push, taskRef: {name: t}, params: [{name: tag, value: $(params.tag)}]}]`)
+	_, err := build(t, files, "", Arguments{Only: []string{"push"}})
+	expectError(t, err, "the run needs version.tag from a task that is left out; pass --result version.tag=VALUE")
+
+	r := mustBuild(t, files, Arguments{Only: []string{"push"}, Results: []string{"version.tag=v9"}})
+	expect(t, specOf(r).Params, `[{name: millrace-version-tag, value: v9}]`)
+	expect(t, specOf(r).PipelineSpec.Params[0].Default, `$(params.millrace-version-tag)`)
+
+	r = mustBuild(t, files, Arguments{Only: []string{"push"}, Params: []string{"tag=v1"}})
+	expect(t, specOf(r).Params, `[{name: tag, value: v1}]`)
+}

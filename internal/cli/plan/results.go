@@ -125,6 +125,24 @@ func (s *resultSupplier) rewriteTasks(replace replacer) {
 		}
 	}
 	rewrite(&s.spec.Workspaces, replace)
+	s.rewriteDefaults(replace)
+}
+
+// rewriteDefaults rewrites the param defaults that the remaining tasks get, because a default can refer to a result.
+func (s *resultSupplier) rewriteDefaults(replace replacer) {
+	params := s.spec.PipelineSpec.Params
+	if !mentions(params, "$(tasks.") {
+		return
+	}
+	u := usageByTasks(s.spec)
+	u.scan(s.spec.Workspaces, nil)
+	defaulted := slices.DeleteFunc(slices.Clone(params), func(p crds.ParamSpec) bool { return p.Default == nil || runspec.HasParam(s.spec.Params, p.Name) })
+	u.scanDefaults(defaulted)
+	for _, p := range defaulted {
+		if u.params[p.Name] {
+			rewrite(p.Default, replace)
+		}
+	}
 }
 
 // record returns a replacer that changes no text. It only adds each reference to an omitted task to s.wanted.
