@@ -372,7 +372,7 @@ const (
 	StatusCustomTaskDeadline = "millrace.dev/custom-task-deadline"
 	// StatusRejected, per task, says why the task's child runs cannot be created.
 	StatusRejected = "millrace.dev/rejected."
-	// StatusMistyped, per task, is the error message if one of the task's params refers to a result of the wrong type.
+	// StatusMistyped, per task, is the error message for a task that must not start: it uses a result of the wrong type, or a stale reference.
 	StatusMistyped = "millrace.dev/mistyped."
 	// StatusBindingParams, per task, lists the $(params.NAME) references in workspace bindings that are left for the child run to substitute.
 	StatusBindingParams = "millrace.dev/binding-params."

@@ -27,6 +27,10 @@ func TestReconcilerAndWebhookAgreeOnWhichPipelineRunsAreInvalid(t *testing.T) {
 		"# Tekton looks for no array of the pipeline":            "detected by the TaskRun",
 		"# An object has keys, also beside a custom task.":       "the planner supports it",
 		"# Beside a task of steps all parameters are named":      "the planner supports it",
+		"# Brackets without quotes have no name in them.":        "the Task ignores the stale reference",
+		"# They use nothing that nobody gives.":                  "the Task ignores the stale reference",
+		"# Of finally Tekton looks at what the tasks say":        "the Task ignores the stale reference",
+		"# An array is no part of a text, and an object is":      "the task is skipped",
 	}, playVerdict)
 }
 
@@ -40,6 +44,7 @@ func playVerdict(t *testing.T, text string, verdict verdicts.Verdict) {
 	w.pipeline.Name = "p"
 	w.tasks = map[string]*crds.TaskSpec{"t": {Results: []crds.TaskResult{{Name: "r"}, {Name: "s"}}, Steps: []crds.Step{{Image: "x"}}}}
 	w.reconcile()
+	w.reconcile() // the first only records a task that cannot start
 	failed := w.run.IsDone() && w.run.IsFailed()
 	if failed != (verdict != verdicts.Begins) || failed && len(w.created) > 0 {
 		t.Errorf("admission verdict %s, but the planner created %v and reported %s\n%s", verdict, w.created, w.run.Succeeded().Message, text)

@@ -95,8 +95,8 @@ func TestInvalidPipelinesAreRejected(t *testing.T) {
 		{"a workspace", "pipelineSpec: {workspaces: [{name: w}], tasks: [{name: a, " + ok + "}]}",
 			`InvalidWorkspaceBindings: [User error] PipelineRun default/run doesn't bind Pipeline default/run's Workspaces correctly: ` +
 				`pipeline requires workspace with name "w" be provided by pipelinerun`},
-		{"undeclared workspace", "pipelineSpec: {tasks: [{name: a, workspaces: [{name: w}], taskRef: {name: known}}]}",
-			`pipeline task "a" expects workspace with name "w" but none exists in pipeline spec`},
+		{"undeclared workspace", "pipelineSpec: {tasks: [{name: a, params: [{name: must, value: x}], workspaces: [{name: w}], taskRef: {name: known}}]}",
+			`pipeline task "a" refers to the non-existent workspace "w"; add it to spec.workspaces`},
 		{"required workspace marked optional", "pipelineSpec: {workspaces: [{name: w, optional: true}], tasks: [{name: a, " +
 			"params: [{name: must, value: x}], workspaces: [{name: w, workspace: w}], taskRef: {name: known}}]}", `RequiredWorkspaceMarkedOptional`},
 		{"taskRunSpecs for an unknown task", "taskRunSpecs: [{pipelineTaskName: b}]\npipelineSpec: {tasks: [{name: a, " + ok + "}]}",
@@ -107,7 +107,7 @@ func TestInvalidPipelinesAreRejected(t *testing.T) {
 		{"sum of timeouts too long", "timeouts: {pipeline: 3m, tasks: 2m, finally: 2m}\npipelineSpec: {tasks: [{name: a, " + ok + "}]}",
 			`spec.timeouts.finally: Invalid value: "2m0s": tasks plus finally (4m0s)`},
 
-		{"an unknown param", "pipelineSpec: {tasks: [{name: a, params: [{name: p, value: $(params.zz)}], " + ok + "}]}",
+		{"an unknown param in a guard", "pipelineSpec: {tasks: [{name: a, when: [{input: $(params.zz), operator: in, values: [x]}], " + ok + "}]}",
 			`it has an invalid spec: non-existent variable in [$(params.zz)]`},
 		{"an unknown context", "pipelineSpec: {tasks: [{name: a, params: [{name: p, value: $(context.pipelineRun.foo)}], " + ok + "}]}",
 			`spec.tasks[0].params[0].value: Invalid value: "$(context.pipelineRun.foo)": unknown variable $(context.pipelineRun.foo)`},
@@ -154,6 +154,7 @@ func TestInvalidPipelinesAreRejected(t *testing.T) {
 		w.tasks = tasks
 		w.config.ParamEnum, w.config.Alpha = true, !strings.Contains(c.name, "without the flag")
 		w.reconcile()
+		w.reconcile() // the first only records a task that cannot start
 		got := ""
 		if condition := w.run.Succeeded(); w.run.IsDone() {
 			got = condition.Reason + ": " + condition.Message

@@ -378,7 +378,7 @@ func customRunResults(run *crds.CustomRun) []crds.TaskRunResult {
 
 func (p *Pass) taskRunResults(ctx context.Context, run *crds.TaskRun) ([]crds.TaskRunResult, error) {
 	results, err := p.withFeatureResults(ctx, run, run.Status.Results)
-	return dag.WithArtifacts(results, run.Status.Artifacts), err
+	return dag.WithSkippedResults(dag.WithArtifacts(results, run.Status.Artifacts), &run.Status), err
 }
 
 func (p *Pass) pipelineResults(ctx context.Context, run *crds.PipelineRun) ([]crds.TaskRunResult, error) {

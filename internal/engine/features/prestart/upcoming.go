@@ -118,6 +118,7 @@ func upcomingTasks(d *dag.DAG, limit int, declared declaredResults) (upcoming []
 		switch {
 		case p.hasFalseWhenExpression(t):
 			p.toBeSkipped[t] = after
+		case d.InvalidInput(t) != "":
 		case t.Kind() == crds.KindTaskRun && !d.DependencySkipped(t) && len(d.UnresolvedRefs(refs)) == 0 && d.TimeoutOrEmptyMatrixSkipReason(t) == "":
 			upcoming = append(upcoming, upcomingTask{t, after, limit})
 		}

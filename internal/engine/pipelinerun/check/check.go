@@ -14,7 +14,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/graph"
-	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/childname"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -224,38 +223,4 @@ func (c *checker) checkEnums(spec *crds.PipelineSpec, given map[string]crds.Para
 		}
 	}
 	return nil
-}
-
-// checkParamReferences rejects references to unknown params and out-of-range indexes. It skips
-// embedded specs and display names, because they may also refer to the task's own params.
-func (c *checker) checkParamReferences() *failure.Failure {
-	var unknown, outOfRange []string
-	classify := func(name string) {
-		array, _, indexed := strings.Cut(name, "[")
-		switch {
-		case !strings.HasPrefix(name, "params.") && !strings.HasPrefix(name, "params[") || c.scope.Vars.Known(name):
-		case indexed && c.scope.Vars.Known(array):
-			outOfRange = append(outOfRange, "$("+name+")")
-		default:
-			unknown = append(unknown, "$("+name+")")
-		}
-	}
-	for _, t := range c.tasks {
-		graph.TextsOutsideSpec(t.PipelineTask, nil, func(text graph.Text) {
-			if text.Place != graph.DisplayName {
-				reference.Each(text.Text, classify)
-			}
-		})
-	}
-	slices.Sort(unknown)
-	slices.Sort(outOfRange)
-	switch {
-	case len(unknown) > 0:
-		return c.invalidSpecFailure("non-existent variable in %v; declare the param in the pipeline or set it in spec.params", slices.Compact(unknown))
-	case len(outOfRange) > 0:
-		return failure.New(crds.PipelineRunReasonParamArrayIndexingInvalid, "PipelineRun %s's Pipeline %s can't be Run: non-existent param references:%v",
-			runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), slices.Compact(outOfRange))
-	default:
-		return nil
-	}
 }

@@ -166,10 +166,6 @@ func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, pipeli
 	ofTask := runinfo.ByName(spec.Workspaces, func(w crds.WorkspaceDeclaration) string { return w.Name })
 	for _, w := range t.Workspaces {
 		wanted, ok := ofTask[w.Name]
-		_, declared := pipelineWorkspaces[runinfo.WorkspaceName(w)]
-		if _, bound := c.scope.Binding(runinfo.WorkspaceName(w)); !declared && !bound && !wanted.Optional {
-			return c.invalidSpecFailure("pipeline task %q expects workspace with name %q but none exists in pipeline spec", t.Name, runinfo.WorkspaceName(w))
-		}
 		// Like Tekton, check for an optional workspace only if the binding sets its workspace
 		// field.
 		if pipelineWorkspaces[w.Workspace].Optional && ok && !wanted.Optional {
@@ -180,9 +176,9 @@ func (c *checker) checkTaskWorkspaces(t *graph.Node, spec *crds.TaskSpec, pipeli
 	return nil
 }
 
-// checkMatrix validates a matrix and its size, unless the matrix depends on task results.
+// checkMatrix validates a matrix and its size, unless the matrix depends on task results or on a param that does not exist.
 func (c *checker) checkMatrix(t *graph.Node) *failure.Failure {
-	if t.Matrix == nil || t.DynamicMatrix {
+	if t.Matrix == nil || t.DynamicMatrix || c.hasStaleMatrix(t) {
 		return nil
 	}
 	_, f := c.scope.Combinations(t)

@@ -140,8 +140,8 @@ type CreateFunc func(name string, combination crds.Params) (planned bool, _ *fai
 // waits for a slot, the task becomes Running, or done if all its children already exist and have
 // completed.
 func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
-	if mistyped := d.Scope.Run.Status.Annotations[crds.StatusMistyped+t.Name]; mistyped != "" {
-		return t.Reject(failure.Invalid("Validation failed for pipelinerun %s with error %s", d.Scope.Run.Name, mistyped))
+	if problem := d.InvalidInput(t); problem != "" {
+		return t.Reject(failure.Invalid("Validation failed for pipelinerun %s with error %s", d.Scope.Run.Name, problem))
 	}
 	if t.size > 0 {
 		return limitedMatrix{d, t}.start(create)
@@ -190,6 +190,11 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 		}
 	}
 	return nil
+}
+
+// InvalidInput returns why t fails instead of starting, or "". The checks before the run stored that.
+func (d *DAG) InvalidInput(t *Task) string {
+	return d.Scope.Run.Status.Annotations[crds.StatusMistyped+t.Name]
 }
 
 // loadInputsAgain defines the variables of a task that started in an earlier plan, and expands its

@@ -266,6 +266,14 @@ func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	if array, ok := d.Scope.Vars.Arrays[expand.ResultName(first)]; ok && hasArrayIndex(first) {
 		t.Problem = fmt.Sprintf("task %q refers to $(%s), which is out of bound of size %d", t.Name, first.Name, len(array))
 	}
+	if _, isString := d.Scope.Vars.Strings[expand.ResultName(first)]; isString && first.Kind == reference.Result {
+		wanted := crds.ParamTypeObject
+		if hasArrayIndex(first) {
+			wanted = crds.ParamTypeArray
+		}
+		t.Problem = fmt.Sprintf("task %q refers to $(%s), but the result %q of task %q is a string; declare it with type: %s",
+			t.Name, first.Name, first.Result, first.Task, wanted)
+	}
 }
 
 func hasArrayIndex(r reference.Task) bool {

@@ -24,6 +24,7 @@ import (
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/timing"
 	"millrace/internal/origin"
+	"millrace/internal/runwarning"
 )
 
 // StartRun validates a run and stores its substituted pipeline before it creates any child. After a
@@ -65,12 +66,21 @@ func (p *Planner) StartRun() Plan {
 			}
 		}
 	}
-	maps.Copy(started.Run.Status.Annotations, check.MistypedResults(s, p.Definitions))
-	maps.Copy(started.Run.Status.Annotations, check.BindingParams(s, p.Definitions))
+	started.recordTaskChecks(spec)
 	plan := started.advanceRun()
 	plan.Why = "the run has not started"
 	plan.Actions = slices.Concat(started.storeDefinitionActions(), started.afterStatusWrite(plan.Actions))
 	return plan
+}
+
+// recordTaskChecks adds to the first status what later plans need to know about the Tasks, which are read only once.
+func (p *Planner) recordTaskChecks(written *crds.PipelineSpec) {
+	s, status := p.DAG.Scope, &p.Run.Status
+	stale, warnings := check.StaleReferences(s, written, p.Definitions)
+	maps.Copy(status.Annotations, stale)
+	maps.Copy(status.Annotations, check.MistypedResults(s, p.Definitions))
+	maps.Copy(status.Annotations, check.BindingParams(s, p.Definitions))
+	status.Annotations = runwarning.Add(status.Annotations, warnings...)
 }
 
 // runWithInitialStatus returns a copy of the run with its inherited metadata and its first status.

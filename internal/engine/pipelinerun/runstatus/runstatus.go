@@ -229,8 +229,8 @@ func (b *Builder) pipelineResults() (results []crds.PipelineRunResult, _ *failur
 }
 
 // isMissingResultAnError reports whether the unresolved reference r fails the run. It does not if
-// the result is missing because its task failed or was skipped.
+// the result is missing because its task failed or was skipped, or because its step was skipped.
 func (b *Builder) isMissingResultAnError(r reference.Task) bool {
 	from := b.DAG.Task(r.Task)
-	return from == nil || from.State == dag.Succeeded || !b.DAG.IsResultMissing(r)
+	return from == nil || from.State == dag.Succeeded && !b.DAG.IsFromSkippedStep(r) || !b.DAG.IsResultMissing(r)
 }

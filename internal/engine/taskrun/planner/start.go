@@ -19,6 +19,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/timing"
+	"millrace/internal/runwarning"
 )
 
 // resolveAndStart validates the run's task and substitutes its variables.
@@ -69,6 +70,7 @@ func (pl *Planner) startRun(spec *crds.TaskSpec) Plan {
 	}
 	runStatus := withTaskAndTimeout(pl.Run, pl.Config, pl.Run.Status, spec)
 	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.Config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
+	runStatus.Annotations = runwarning.Add(runStatus.Annotations, taskspec.StaleReferences(pl.Run, pl.Task, pl.StepActions)...)
 	return withMetadataFirst(metadata, pl.createPod("the run has not begun", pl.startedStatus(runStatus)))
 }
 

@@ -35,6 +35,7 @@ func substituteTask(run *crds.TaskRun, task *crds.Task, actions Actions, c Confi
 	}
 	s.Params.SetParams(s.paramValues)
 	s.Params.Faults = &variables.Faults{}
+	spec, _ = excuseStaleReferences(spec, s.Params, actions)
 	setPathVariables(s.Others, spec)
 	w, err := workspace.Resolve(run, spec, s.Passes, WithContext(run, RunVariables(run, spec)), c.Workspaces)
 	if err != nil {
