@@ -37,6 +37,7 @@ func TestGeneratedRunsAreValidAndUseEveryEnabledFeature(t *testing.T) {
 		"kind: TaskRun", "kind: StepAction", "pipelineRef:", "matrix:", "include:", "finally:", "when:", "onError:", "retries:", "runAsUser:",
 		"envFrom:", "stepTemplate:", "podTemplate:", "taskRunSpecs:", "name: $(params.cfg)", "$(steps.s1.results.list[*])", "$(tasks.fetch.results.obj.k)",
 		`\000`, "$$(A)", otherScript,
+		"$(params.gone)", "$(params.text.key)", "$(params.pair.gone)", "$(params.none[0])", "name: gone", "$(workspaces.gone.path)",
 	}
 	alphaFeatures := []string{"cel:", "enum:", "$(step.artifacts.path)", "$(artifacts.path)", "      pipelineRef:"}
 	for _, profile := range []Profile{Default, Alpha} {

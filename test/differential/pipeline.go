@@ -6,6 +6,8 @@ import (
 	"strings"
 )
 
+const finallyTask = "report"
+
 // A pipeline generates the spec of a Pipeline.
 type pipeline struct {
 	*generator
@@ -44,6 +46,9 @@ func (g *generator) pipelineRun(c chooser) {
 		run["taskRunTemplate"] = template
 	}
 	p.generate(c, params)
+	if c.chance("stale", stalePercent) {
+		p.addStaleTask(c.at("stale"))
+	}
 	p.addTo(run)
 	run.add("taskRunSpecs", p.runSpecs...)
 	g.create("PipelineRun", "r", run)
@@ -89,7 +94,7 @@ func (p *pipeline) generate(c chooser, params params) {
 	}
 	if c.chance("finally", 30) {
 		p.scope = p.scope.withStrings(append(p.statuses, "tasks.status")...)
-		p.spec.add("finally", p.task(c.at("finally"), "report", true))
+		p.spec.add("finally", p.task(c.at("finally"), finallyTask, true))
 	}
 }
 

@@ -88,6 +88,9 @@ func (g *generator) taskRun(c chooser) {
 	}
 	g.addPodTemplate(c, run, 30)
 	t.generate(c.at("task"), p.declared, embedded)
+	if c.chance("stale", stalePercent) {
+		t.addStaleStep(c.at("stale"), true)
+	}
 	t.addTo(run, embedded)
 	g.create("TaskRun", "r", run)
 }

@@ -3,6 +3,7 @@
 package parity
 
 import (
+	"bytes"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -17,6 +18,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"millrace/crds"
+	"millrace/internal/api/validation"
+	"millrace/internal/cli/lint"
 	"millrace/test/differential"
 )
 
@@ -124,10 +127,45 @@ func compare(t *testing.T, sides [2]cluster, input differential.Input) compariso
 		}
 	}
 	c := comparison{want: outcomes[0], differences: differences(outcomes[0], outcomes[1]), prestarted: executions[1].prestarted}
+	if problem := checkLint(t, input, outcomes[1], len(c.differences) == 0); problem != "" {
+		c.differences = append(c.differences, problem)
+	}
 	if len(c.differences) > 0 {
 		c.differences = append(c.differences, notes...)
 	}
 	return c
+}
+
+// checkLint returns a problem if the exit code of millrace lint contradicts the outcome on the cluster under test.
+func checkLint(t *testing.T, input differential.Input, got map[string]any, hasRightValues bool) string {
+	t.Helper()
+	alpha := selectedProfile(t) == differential.Alpha
+	config := lint.Config{Strict: true, Admission: validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}}
+	in, err := lint.Load([]string{"-"}, bytes.NewReader(input.YAML), config)
+	check(t, err)
+	errs := slices.DeleteFunc(in.Report.Findings, func(f lint.Finding) bool { return f.Severity != lint.Error })
+	switch {
+	case len(errs) > 0 && hasRightValues && got["run0 succeeded"] == "True":
+		return fmt.Sprintf("the run succeeds, but lint reports errors: %v", errs)
+	case len(errs) == 0 && got["created"] == false:
+		return "admission rejects the input, but lint reports no error"
+	case len(errs) == 0 && failedValidationBeforeStarting(got):
+		return fmt.Sprintf("the run fails with %v before it starts, but lint reports no error", got["run0 reason"])
+	default:
+		return ""
+	}
+}
+
+// failedValidationBeforeStarting reports whether validation failed a run that has no child and no step. A generated input holds all the
+// objects that its run refers to, so the cause is in the file.
+func failedValidationBeforeStarting(outcome map[string]any) bool {
+	reasons := []string{
+		"TaskRunValidationFailed", "TaskRunResolutionFailed", "PipelineValidationFailed", "PipelineInvalidGraph", "InvalidParamValue",
+		"ParameterMissing", "ParameterTypeMismatch", "ObjectParameterMissKeys", "ParamArrayIndexingInvalid", "InvalidMatrixParameterTypes",
+		"InvalidWorkspaceBindings", "RequiredWorkspaceMarkedOptional", "InvalidTaskRunSpecs", "InvalidTaskResultReference", "InvalidPipelineResultReference",
+	}
+	started := slices.ContainsFunc(slices.Collect(maps.Keys(outcome)), func(key string) bool { return strings.HasPrefix(key, "run0/") })
+	return !started && slices.Contains(reasons, fmt.Sprint(outcome["run0 reason"]))
 }
 
 // differences describes how the outcome on the cluster under test (got) differs from that on the reference cluster (want).
