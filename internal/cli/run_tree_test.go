@@ -171,6 +171,17 @@ func TestRunReportsAWrongKindOfTaskAndAWrongTypeOfParam(t *testing.T) {
 	require.Contains(t, treeProject(t, "taskRef: {name: unit, kind: task}").dryRun(exitUsage), "taskRef.apiVersion")
 	file := writeInput(t, `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r},
   spec: {params: [{name: a, value: x}], taskSpec: {params: [{name: a, type: array}], steps: [{image: i}]}}}`)
-	_, _, errOut := runCLI(t, nil, "run", "-f", file, "--dry-run")
-	require.Contains(t, errOut, `warning: the run will fail, because TaskRun "r" requires a value of type array for the param "a"`)
+	code, _, errOut := runCLI(t, nil, "run", "-f", file, "--dry-run")
+	require.Equal(t, code, exitUsage)
+	require.Contains(t, errOut, `TaskRun "r" requires a value of type array for the param "a"`)
+}
+
+func TestRunCreatesNothingThatWillFailUnlessAFlagFixesIt(t *testing.T) {
+	file := writeInput(t, `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r},
+  spec: {taskSpec: {params: [{name: a, default: []}], steps: [{image: i, args: ["$(params.a[0])"]}]}}}`)
+	code, _, errOut := runCLI(t, nil, "run", "-f", file, "--dry-run")
+	require.Equal(t, code, exitUsage)
+	require.Contains(t, errOut, "index out of range", "nothing was created")
+	code, _, _ = runCLI(t, nil, "run", "-f", file, "--dry-run", "-p", `a=["x"]`)
+	require.Equal(t, code, 0)
 }

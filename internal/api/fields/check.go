@@ -23,6 +23,8 @@ type Options struct {
 	V1Beta1 bool
 	// Strict rejects every unknown field, as fieldValidation=Strict does.
 	Strict bool
+	// New means that the request creates the object. A run's param must then have a value.
+	New bool
 	// Remote means that the object came from a resolver, so the API server has not pruned it. Check then also drops or rejects
 	// unknown fields outside spec. It also treats the field names in embedded specs as case-sensitive.
 	Remote bool
@@ -118,6 +120,9 @@ func (c *fieldChecker) hasCustomJSON(t reflect.Type) bool {
 func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	s := structInfoFor(t, c.V1Beta1)
 	ignoreCase := policy == unknownEmbedded && !c.Remote || t.Name() == workspaceUsageType
+	if c.New && (t.Name() == "TaskRunSpec" || t.Name() == "PipelineRunSpec") {
+		c.requireParamValues(members["params"], fldPath.Child("params"))
+	}
 	var miscased bool
 	names := slices.Sorted(maps.Keys(members))
 	for _, name := range names {
@@ -151,6 +156,19 @@ func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPa
 	for _, name := range s.sortedNames {
 		if s.jsonFields[name].required && members[name] == nil {
 			c.addError(&c.Missing, field.Required(fldPath.Child(name), "add this field"))
+		}
+	}
+}
+
+// ParamWithoutValue is the error for a run's param whose value is absent or null.
+const ParamWithoutValue = `the param has no value: add one, write value: "" for an empty string, or remove the param to use its default`
+
+// requireParamValues rejects what Tekton's schema rejects in a run's params. Elsewhere, a missing value is "".
+func (c *fieldChecker) requireParamValues(params any, fldPath *field.Path) {
+	items, _ := params.([]any)
+	for i, item := range items {
+		if param, ok := item.(map[string]any); ok && param["value"] == nil {
+			c.addError(&c.Rejected, field.Required(fldPath.Index(i).Child("value"), ParamWithoutValue))
 		}
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"millrace/internal/base/editdistance"
 )
 
+// RejectedByKubectl is in the warning about an unknown field that strict validation would reject.
+const RejectedByKubectl = " is dropped, and kubectl rejects it"
+
 // maxUnknownFields limits Report.Unknown, which bounds the time spent on suggestions.
 const maxUnknownFields = 1000
 
@@ -47,7 +50,7 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 	case c.Remote, isWorkspaceUsage:
 		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped: %s", name, advice))
 	default:
-		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped, and kubectl rejects it: %s", name, advice))
+		c.warn(fldPath, fmt.Sprintf("unknown field %.100q%s: %s", name, RejectedByKubectl, advice))
 	}
 	if policy == unknownEmbedded && !harmful {
 		c.addNonportable(fldPath, "Tekton rejects an unknown field here from every client: correct or remove it")

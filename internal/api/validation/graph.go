@@ -138,10 +138,24 @@ func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, sour
 		if source.Matrix != nil && kind != crds.ParamTypeString {
 			t.reportInvalidRef(tektonChecks, text, ref,
 				fmt.Sprintf("the result has type %s, but a matrix aggregates only strings: declare it as a string", kind))
+		} else if problem := StringResultProblem(ref); problem != "" && kind == crds.ParamTypeString {
+			t.warnf(text.At, "%s", problem)
 		}
 		return
 	}
-	t.warnf(text.At, "the run will fail: $(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
+	t.warnf(text.At, RunWillFail+"$(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
+}
+
+// StringResultProblem describes a reference that selects an element or key, for a result that is a string. It returns "" for other references.
+func StringResultProblem(ref reference.Task) string {
+	v, _ := reference.Of("tasks."+ref.Task+".results", ref.Name)
+	kind := crds.ParamTypeArray
+	if _, keyed := v.Key(); keyed {
+		kind = crds.ParamTypeObject
+	} else if _, indexed := v.Index(); !indexed {
+		return ""
+	}
+	return fmt.Sprintf(`$(%s) has no value, because result %q is a string: declare it with "type: %s"`, ref.Name, ref.Result, kind)
 }
 
 func pipelineContextVariables() map[string][]string {

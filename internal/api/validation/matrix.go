@@ -2,6 +2,7 @@ package validation
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -46,7 +47,8 @@ func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.P
 func (r *validationReport) validateMatrixValue(param crds.Param, want crds.ParamType, fldPath *field.Path) {
 	_, whole := reference.Whole(param.Value.StringVal)
 	if kind := defaulting.ValueType(param.Value); kind != want && !whole {
-		r.warnf(fldPath.Child("value"), "the run will fail: the value has type %s: change it to type %s", kind, want)
+		r.warnf(fldPath.Child("value"), RunWillFail+"%s",
+			cmp.Or(defaulting.QuoteAdvice(param.Value), fmt.Sprintf("the value has type %s: change it to type %s", kind, want)))
 	}
 }
 

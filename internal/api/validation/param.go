@@ -1,6 +1,8 @@
 package validation
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -49,8 +51,8 @@ func (r *validationReport) validateParamSpec(spec crds.ParamSpec, fldPath *field
 		return
 	}
 	if spec.Default != nil && defaulting.ValueType(*spec.Default) != kind {
-		r.addInvalidf(fldPath.Child("default"), field.OmitValueType{}, "the default has type %s but the param has type %s: change one of them",
-			defaulting.ValueType(*spec.Default), kind)
+		r.addInvalidf(fldPath.Child("default"), field.OmitValueType{}, "%s", cmp.Or(defaulting.QuoteAdvice(*spec.Default),
+			fmt.Sprintf("the default has type %s but the param has type %s: change one of them", defaulting.ValueType(*spec.Default), kind)))
 	}
 	r.validateProperties(spec.Properties, fldPath.Child("properties"))
 	r.validateEnum(spec, kind, fldPath)
@@ -133,13 +135,15 @@ func (r *validationReport) validateSuppliedParams(supplied crds.Params, declared
 		_, whole := reference.Whole(value.StringVal)
 		switch {
 		case !ok && spec.Default == nil:
-			r.warnf(fldPath.Index(i), "the run will fail: param %q has no value and no default: add it to spec.params", truncate(spec.Name))
+			r.warnf(fldPath.Index(i), RunWillFail+"param %q has no value and no default: add it to spec.params", truncate(spec.Name))
 		case !ok || got == want || whole:
 		case got == crds.ParamTypeObject && spec.Properties == nil:
 			r.addRequiredf(fldPath.Index(i).Child("properties"), "param %q has type %s but the run passes an object: "+
 				"declare its properties, or pass a value of the declared type", truncate(spec.Name), truncate(string(want)))
+		case defaulting.QuoteAdvice(value) != "":
+			r.warnf(fldPath.Index(i), RunWillFail+"in the run's param %q, %s", truncate(spec.Name), defaulting.QuoteAdvice(value))
 		default:
-			r.warnf(fldPath.Index(i), "the run will fail: param %q has type %s but the run passes a value of type %s: change one of them",
+			r.warnf(fldPath.Index(i), RunWillFail+"param %q has type %s but the run passes a value of type %s: change one of them",
 				truncate(spec.Name), truncate(string(want)), got)
 		}
 	}

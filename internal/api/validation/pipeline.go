@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/reference"
 )
 
 // Pipeline validates a Pipeline, which must declare everything that its tasks use.
@@ -31,6 +32,7 @@ func PipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path, o Options) (fiel
 }
 
 func (r *validationReport) validatePipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path) {
+	r.markOptionalTasks(spec)
 	r.validateParamTypes(spec.Params, fldPath.Child("params"))
 	r.validatePipelineTasks(spec, fldPath)
 	r.validateGraph(spec, fldPath)
@@ -88,6 +90,7 @@ func (r *validationReport) validatePipelineVariables(spec *crds.PipelineSpec, fl
 	if slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) bool { return t.TaskSpec != nil }) {
 		r.requireObjectProperties(spec.Params, fldPath.Child("params"))
 	}
+	r.warnAboutTaskInputs(spec, known, fldPath)
 }
 
 func (r *validationReport) validateTaskListVariables(tasks []crds.PipelineTask, known *variableScope, fldPath *field.Path) {
@@ -122,7 +125,12 @@ func passedParams(t *crds.PipelineTask) map[string]bool {
 // pipeline's params and workspaces.
 func (r *validationReport) validateEmbeddedVariables(t *crds.PipelineTask, known *variableScope, fldPath *field.Path) {
 	s := taskScope(&t.TaskSpec.TaskSpec)
-	s.pipelineScope, s.passedParams = known, passedParams(t)
+	s.pipelineScope, s.passedParams, s.passedStrings = known, passedParams(t), map[string]bool{}
+	for _, p := range t.Params {
+		_, isReference := reference.Whole(p.Value.StringVal)
+		s.passedStrings[p.Name] = p.Value.StringVal != "" && !isReference
+	}
+	defer r.failsOnlyIf(r.optionalTasks[t], taskFailsIfRun)()
 	for _, w := range t.Workspaces {
 		s.workspaces[w.Name] = true
 	}

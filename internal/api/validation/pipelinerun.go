@@ -21,6 +21,7 @@ func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnin
 		r.validatePipelineSpec(spec, fldPath)
 		r.validateInlineVariables(run, fldPath)
 		r.validateRunParamsAndWorkspaces(run, fldPath)
+		r.warnAboutTaskInputs(spec, runScope(run), fldPath)
 	}
 	return r.errorsAndWarnings()
 }
@@ -124,14 +125,14 @@ func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun,
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
 			r.warnf(fldPath.Child("workspaces").Index(i),
-				"the run will fail: workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
+				RunWillFail+"workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
 		}
 	}
 	tasks := nameSet(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) string { return t.Name })
 	for i, s := range run.Spec.TaskRunSpecs {
 		if !tasks[s.PipelineTaskName] {
 			r.warnf(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"),
-				"the run will fail: the pipeline has no task %q: correct the name", s.PipelineTaskName)
+				RunWillFail+"the pipeline has no task %q: correct the name", s.PipelineTaskName)
 		}
 	}
 }
@@ -155,7 +156,9 @@ func (r *validationReport) validateInlineVariables(run *crds.PipelineRun, fldPat
 		if hasEmbeddedSteps(*t) {
 			s := taskScope(&t.TaskSpec.TaskSpec)
 			s.allowsUndeclared = true
+			restore := r.failsOnlyIf(r.optionalTasks[t], taskFailsIfRun)
 			r.validateTaskVariables(&t.TaskSpec.TaskSpec, fldPath.Child("taskSpec"), s)
+			restore()
 		}
 	}
 	if slices.ContainsFunc(spec.Tasks, hasEmbeddedSteps) {
@@ -192,14 +195,20 @@ func (s *variableScope) addTaskParam(p crds.Param) {
 	}
 }
 
-func embeddedPipelineScope(run *crds.PipelineRun) *variableScope {
+// runScope returns the params and workspaces of a run and its embedded pipeline.
+func runScope(run *crds.PipelineRun) *variableScope {
 	spec := run.Spec.PipelineSpec
 	s := &variableScope{params: indexParams(spec.Params), workspaces: map[string]bool{}}
-	s.addRunInputs(run.Spec.Params, run.Spec.Workspaces)
+	s.addRunInputs(spec.Params, run.Spec.Params, run.Spec.Workspaces)
 	for _, w := range spec.Workspaces {
 		s.workspaces[w.Name] = true
 	}
-	for _, t := range spec.Tasks {
+	return s
+}
+
+func embeddedPipelineScope(run *crds.PipelineRun) *variableScope {
+	s := runScope(run)
+	for _, t := range run.Spec.PipelineSpec.Tasks {
 		for _, p := range t.Params {
 			s.addTaskParam(p)
 		}

@@ -51,7 +51,9 @@ func (r *validationReport) validateTaskRefOrEmbedded(t *crds.PipelineTask, fldPa
 		r.validateTaskRef(t.TaskRef, fldPath.Child("taskRef"))
 	}
 	if t.TaskSpec != nil {
+		restore := r.failsOnlyIf(r.optionalTasks[t], taskFailsIfRun)
 		r.validateEmbeddedTask(t.TaskSpec, fldPath.Child("taskSpec"))
+		restore()
 	}
 	if t.PipelineRef != nil {
 		r.validateRef(t.PipelineRef.Name, t.PipelineRef.ResolverRef, fldPath.Child("pipelineRef"))

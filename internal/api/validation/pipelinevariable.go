@@ -85,14 +85,14 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	})
 	v, _ := reference.Of("params", name)
 	switch {
-	case first == nil:
+	case first == nil, first.isStale && known.allowsUndeclared: // warnAboutTaskInputs reports the second
 	// The param exists, and the run may pass a value whose type fits the reference.
 	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)):
 		r.warnf(fldPath, "$(%s): %s", name, first.message)
 	case first.isError && !known.allowsUndeclared:
 		r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
-	default:
-		r.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
+	case r.Remote:
+		r.warnf(fldPath, "$(%s): %s", name, first.message)
 	}
 }
 
@@ -118,7 +118,9 @@ func (s *variableScope) checkPipelineParam(name, text string, position paramRefP
 	case info.paramType != crds.ParamTypeObject, keyed && (hasKey || len(info.objectKeys) == 0), isolated && v.Whole() && position == wholeValue:
 		return nil
 	case keyed:
-		return refError("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)
+		f := refError("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)
+		f.isStale = true
+		return f
 	default:
 		return refError("object param %q cannot be part of a string: use $(params.%s[*]) as the whole value, or select a key with $(params.%s.<key>)",
 			v.Name, v.Name, v.Name)

@@ -29,7 +29,7 @@ func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPa
 			"check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
 	case r.CheckResolver != nil:
 		if err := r.CheckResolver(from.Resolver); err != nil {
-			r.warnf(fldPath.Child("resolver"), "the run will fail: %v", err)
+			r.warnf(fldPath.Child("resolver"), RunWillFail+"%v", err)
 		}
 	}
 	r.rejectBetaFieldIfStable(from.Resolver != "", fldPath, "resolver")

@@ -1,11 +1,14 @@
 package validation
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
 )
 
 // These limits keep responses readable. The API server truncates warnings at 4096 characters.
@@ -18,6 +21,9 @@ type validationReport struct {
 	Options
 
 	variablesSubstituted bool // variables are already substituted; CEL is checked when it is evaluated
+
+	failurePhrase string                      // how a warning about a failure starts; "" means RunWillFail
+	optionalTasks map[*crds.PipelineTask]bool // see OptionalTasks
 
 	errs             field.ErrorList
 	warnings         []string
@@ -57,23 +63,30 @@ func addUnsupportedValue[T ~string](r *validationReport, fldPath *field.Path, va
 }
 
 func (r *validationReport) warnf(fldPath *field.Path, format string, args ...any) {
-	if len(r.warnings) >= maxWarnings {
+	mayFail := strings.HasPrefix(format, RunWillFail) || strings.HasPrefix(format, FailsIfUsed)
+	if len(r.warnings) >= maxWarnings && !mayFail {
 		return
 	}
 	warning := fldPath.String() + ": " + fmt.Sprintf(format, args...)
-	if !slices.Contains(r.warnings, warning) {
+	switch {
+	case slices.Contains(r.warnings, warning):
+	case len(r.warnings) < maxWarnings:
 		r.warnings = append(r.warnings, warning)
+	default: // lint's exit code depends on this warning, so it replaces a less important one
+		if i := slices.IndexFunc(r.warnings, func(w string) bool { return !strings.Contains(w, RunWillFail) }); i >= 0 {
+			r.warnings = append(slices.Delete(r.warnings, i, i+1), warning)
+		}
 	}
 }
 
-// warnRunWillFailf reports a problem that Tekton's admission accepts but that always fails the run.
+// warnRunWillFailf reports a problem that Tekton's admission accepts but that fails the run, or a task or step if it runs (see failsOnlyIf).
 // It is a warning, or an error if Options.Strict is set.
 func (r *validationReport) warnRunWillFailf(fldPath *field.Path, value any, format string, args ...any) {
 	if r.Strict {
 		r.addInvalidf(fldPath, value, format, args...)
 		return
 	}
-	r.warnf(fldPath, "the run will fail: "+format, args...)
+	r.warnf(fldPath, cmp.Or(r.failurePhrase, RunWillFail)+format, args...)
 }
 
 // OriginPod is a value of field.Error.Origin. It marks an error that Tekton would notice only when the API server rejects the run's pod.

@@ -134,6 +134,11 @@ func (r *validationReport) validateResourceRequests(spec *crds.TaskSpec, step *c
 }
 
 func (r *validationReport) validateStepVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
+	for j, guard := range step.When {
+		rules := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true, isInGuard: guard.Operator == crds.WhenIn}
+		r.validateNestedVariables(fldPath.Child("when").Index(j), guard, s, rules)
+	}
+	defer r.failsOnlyIf(len(step.When) > 0, stepFailsIfRun)()
 	text := fieldRules{rejectsInvalidRefs: true, stepIndex: i}
 	script := fieldRules{rejectsInvalidRefs: true, stepIndex: i, isScript: true, declaredStepResults: stepResultNames(step.Results)}
 	for _, item := range []struct {
@@ -184,13 +189,10 @@ func stepResultNames(results []crds.StepResult) map[string]bool {
 }
 
 // validateRemainingStepFieldVariables checks the variables in a step's remaining fields, such as
-// params and when. Tekton checks most of these fields only at run time.
+// params and ref. Tekton checks most of these fields only at run time.
 func (r *validationReport) validateRemainingStepFieldVariables(step *crds.Step, i int, fldPath *field.Path, s *variableScope) {
-	given := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true}
-	inlined := given
-	inlined.isStepActionParam = true
+	inlined := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true, isStepActionParam: true}
 	r.validateNestedVariables(fldPath.Child("params"), step.Params, s, inlined)
-	r.validateNestedVariables(fldPath.Child("when"), step.When, s, given)
 	r.validateNestedVariables(fldPath.Child("ref"), step.Ref, s, fieldRules{stepIndex: i, allowsWholeValue: true})
 	container := crds.Step{EnvFrom: step.EnvFrom, VolumeDevices: step.VolumeDevices, ImagePullPolicy: step.ImagePullPolicy}
 	r.validateNestedVariables(fldPath, container, s, fieldRules{stepIndex: i, rejectsMisplacedStepRefs: true})

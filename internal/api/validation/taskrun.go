@@ -25,7 +25,7 @@ func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []str
 		fldPath := field.NewPath("spec", "taskSpec")
 		s := taskScope(task)
 		r.validateSuppliedParamNames(run.Spec.Params, s.params, field.NewPath("spec", "params"))
-		s.addRunInputs(run.Spec.Params, run.Spec.Workspaces)
+		s.addRunInputs(task.Params, run.Spec.Params, run.Spec.Workspaces)
 		s.keepDeclaredArrayTypes(task.Params)
 		r.validateTaskSpec(task, fldPath)
 		r.requireObjectProperties(task.Params, fldPath.Child("params"))

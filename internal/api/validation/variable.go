@@ -20,6 +20,7 @@ type variableScope struct {
 	pipelineScope    *variableScope  // the enclosing pipeline's scope, or nil
 	alwaysValidRefs  map[string]bool // variables that are valid because the run supplies their values
 	passedParams     map[string]bool // undeclared params that the pipeline task passes
+	passedStrings    map[string]bool // the passed params whose value is certain to be a string
 	results          map[string]bool
 	workspaces       map[string]bool
 	steps            stepsByName
@@ -32,6 +33,14 @@ type paramInfo struct {
 	paramType  crds.ParamType
 	objectKeys map[string]crds.PropertySpec // an object's keys, or nil if unknown
 	runValue   *crds.ParamValue             // the run's value, or nil if unknown
+	written    *crds.ParamValue             // the run's value or else the default, or nil
+}
+
+func (p paramInfo) quoteAdvice() string {
+	if p.written == nil {
+		return ""
+	}
+	return defaulting.QuoteAdvice(*p.written)
 }
 
 func taskScope(spec *crds.TaskSpec) *variableScope {
@@ -50,19 +59,28 @@ func declaredWorkspaces(spec *crds.TaskSpec) map[string]bool {
 func indexParams(specs crds.ParamSpecs) map[string]paramInfo {
 	params := make(map[string]paramInfo, len(specs))
 	for _, spec := range specs {
-		params[spec.Name] = paramInfo{paramType: defaulting.ParamType(spec), objectKeys: maps.Clone(spec.Properties)}
+		params[spec.Name] = paramInfo{paramType: defaulting.ParamType(spec), objectKeys: maps.Clone(spec.Properties), written: spec.Default}
 	}
 	return params
 }
 
 // addRunInputs adds a run's params and workspaces to the scope. A param takes the type of the run's
 // value, but keeps its declared object keys.
-func (s *variableScope) addRunInputs(params crds.Params, workspaces []crds.WorkspaceBinding) {
+func (s *variableScope) addRunInputs(specs crds.ParamSpecs, params crds.Params, workspaces []crds.WorkspaceBinding) {
+	ifKnown := func(value *crds.ParamValue) *crds.ParamValue {
+		if value == nil || slices.ContainsFunc(value.ArrayVal, mayHaveVariable) { // the final length of an array with variables is unknown
+			return nil
+		}
+		return value
+	}
+	for _, spec := range specs {
+		declared := s.params[spec.Name]
+		declared.runValue = ifKnown(spec.Default)
+		s.params[spec.Name] = declared
+	}
 	for i, p := range params {
 		declared := s.params[p.Name]
-		if !slices.ContainsFunc(p.Value.ArrayVal, mayHaveVariable) { // skip an array with variables, whose final length is unknown
-			declared.runValue = &params[i].Value
-		}
+		declared.runValue, declared.written = ifKnown(&params[i].Value), &params[i].Value
 		declared.paramType = defaulting.ValueType(p.Value)
 		if declared.objectKeys == nil {
 			declared.objectKeys = objectKeys(p.Value)
@@ -105,6 +123,7 @@ type fieldRules struct {
 	allowsStepResults        bool // results of earlier steps are available
 	isStepActionParam        bool // the field is a param passed to a StepAction, which Tekton checks only at run time
 	isScript                 bool
+	isInGuard                bool            // the field is in a step's when expression with the operator in
 	stepIndex                int             // the step's index, or -1 outside steps
 	declaredStepResults      map[string]bool // the results that this step declares; set only for the script field
 }
@@ -113,6 +132,9 @@ type refProblem struct {
 	isError          bool // the problem is an error in fields that Tekton checks, and a warning in others
 	failsRun         bool // the run fails even if admission accepts the reference
 	misplacedStepRef bool // a step result or artifact is not allowed here; see fieldRules.rejectsMisplacedStepRefs
+	isStale          bool // an object lacks the key
+	selectsInString  bool // a string has an index or key
+	outOfRange       bool // an array lacks the index
 	message          string
 }
 
@@ -139,7 +161,9 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 		case f.isError && rules.rejectsInvalidRefs, f.misplacedStepRef && rules.rejectsMisplacedStepRefs:
 			rejected = true
 			r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
-		case s.isPassedParam(name):
+		case s.isPassedParam(name, f):
+		case f.outOfRange && rules.isInGuard:
+			r.warnf(fldPath, "the step is skipped: $(%s): %s", truncate(name), f.message)
 		case f.failsRun || f.isError && rules.isStepActionParam:
 			r.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
 		default:
@@ -151,9 +175,12 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 	}
 }
 
-func (s *variableScope) isPassedParam(name string) bool {
+// isPassedParam reports whether the pipeline task passes the param, with a value for which f may not be a problem.
+func (s *variableScope) isPassedParam(name string, f *refProblem) bool {
 	v, ok := reference.Of("params", name)
-	return ok && s.passedParams[v.Name]
+	_, isDeclared := s.params[v.Name]
+	isString := f.selectsInString && (isDeclared || s.passedStrings[v.Name])
+	return ok && s.passedParams[v.Name] && !isString
 }
 
 func mayHaveVariable(text string) bool { return strings.Contains(text, "$(") }
@@ -228,11 +255,20 @@ func (s *variableScope) checkParam(name, text string, rules fieldRules) *refProb
 		return f
 	case known.paramType == crds.ParamTypeObject:
 		return s.checkObjectParam(v, known, rules)
-	case v.Rest == "" || v.Whole() && rules.allowsWholeValue || s.declaresParam(v.Name+v.Rest):
+	case v.Rest == "" || v.Whole() && rules.allowsWholeValue && known.quoteAdvice() == "" || s.declaresParam(v.Name+v.Rest):
 		return nil
 	default:
-		return refWarning("param %q is a string: remove the index or key", truncate(v.Name))
+		return stringParamProblem(v, known)
 	}
+}
+
+func stringParamProblem(v reference.Variable, info paramInfo) *refProblem {
+	f := refWarning("param %q is a string: remove the index or key", truncate(v.Name))
+	if advice := info.quoteAdvice(); advice != "" {
+		f = refWarning("in param %q, %s", truncate(v.Name), advice)
+	}
+	f.selectsInString = true
+	return f
 }
 
 // isUnquotedBracket reports whether name is params[...] without quotes, which Tekton ignores.
@@ -269,13 +305,18 @@ func hasTooManyDots(v reference.Variable) bool {
 	return strings.HasPrefix(v.Rest, ".") && strings.Contains(v.Rest[1:], ".")
 }
 
-func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fieldRules) *refProblem {
-	if index, indexed := v.Index(); indexed {
-		if info.runValue != nil && (index < 0 || index >= len(info.runValue.ArrayVal)) {
-			return &refProblem{failsRun: true, message: fmt.Sprintf("index out of range, param %q has %d elements: "+
-				"pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.runValue.ArrayVal))}
-		}
+func checkIndex(v reference.Variable, info paramInfo) *refProblem {
+	index, indexed := v.Index()
+	if !indexed || info.runValue == nil || info.runValue.Type != crds.ParamTypeArray || index >= 0 && index < len(info.runValue.ArrayVal) {
 		return nil
+	}
+	return &refProblem{failsRun: true, outOfRange: true, message: fmt.Sprintf("index out of range, param %q has %d elements: "+
+		"pass more, or use a lower index (the first is 0)", truncate(v.Name), len(info.runValue.ArrayVal))}
+}
+
+func checkArrayParam(v reference.Variable, info paramInfo, text string, rules fieldRules) *refProblem {
+	if _, indexed := v.Index(); indexed {
+		return checkIndex(v, info)
 	}
 	_, isolated := reference.Whole(text)
 	if isolated && (rules.allowsArrayElement || rules.allowsWholeValue) {

@@ -29,7 +29,13 @@ func tooLargeError() *Error {
 	return &Error{Message: fmt.Sprintf("the document is larger than %d MiB: split it", MaxBytes>>20)}
 }
 
-func expansionLimitError(line int) *Error {
+// expansionLimitError blames aliases only if they have added a tenth of the size.
+func expansionLimitError(line, aliasBytes int) *Error {
+	if aliasBytes < MaxBytes/10 {
+		return &Error{Line: line, Message: fmt.Sprintf(
+			"the document takes more than %d MiB, where each key, value and list counts %d bytes plus its text, and each mapping %d: split it",
+			MaxBytes>>20, nodeOverhead, nodeOverhead+mappingOverhead)}
+	}
 	return &Error{Line: line, Message: fmt.Sprintf("the document expands to more than %d MiB: use fewer aliases, or split it", MaxBytes>>20)}
 }
 
@@ -82,7 +88,7 @@ func (m *sizeCounter) measure(n *yaml.Node, depth int) (levels int, err error) {
 		m.totalBytes += mappingOverhead
 	}
 	if m.totalBytes > MaxBytes {
-		return 0, expansionLimitError(n.Line)
+		return 0, expansionLimitError(n.Line, m.aliasBytes)
 	}
 	if depth+levels > maxDepth {
 		return 0, tooDeepError(n.Line)

@@ -192,3 +192,10 @@ func BenchmarkAliasInput(b *testing.B) {
 		}
 	}
 }
+
+func TestLargeDocumentWithoutAliasesIsToldTheRealMeasure(t *testing.T) {
+	_, err := Read([]byte(strings.Repeat("- a: b\n", 40_000)))
+	if err == nil || strings.Contains(err.Error(), "alias") || !strings.Contains(err.Error(), "counts 32 bytes") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -30,6 +30,7 @@ type file struct {
 	namedByUser  bool     // named by the user, not found in a directory
 	directories  []string // the absolute path of the file's directory, split into its elements
 	overrideRank int      // the file's position in Config.Overrides, from 1; 0 for other files
+	resolved     bool     // a resolver or Pipelines-as-Code reads the file, so kubectl need not accept it
 	disabled     map[Rule]bool
 	documents    []*document // only those that have objects
 	objects      []*Object

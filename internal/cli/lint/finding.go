@@ -79,7 +79,7 @@ func (d *document) locateProblems() {
 	for _, p := range d.problems {
 		at := root
 		if p.object != nil {
-			at, p = locate(root, p.object.pathPrefix+p.field), excuseIfPropagated(p)
+			at, p = locate(root, p.object.pathPrefix+p.field), excuseIfNotApplied(excuseIfPropagated(p))
 		}
 		d.addFinding(p.object, at, p.rule, p.severity, p.field, p.message)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
+	"millrace/internal/api/validation"
 	"millrace/internal/base/pac"
 )
 
@@ -75,12 +76,16 @@ func IsPipelinesAsCode(run *crds.PipelineRun) bool {
 // definition is inlined and gets that param. Such a definition never reaches admission on its own.
 func excuseIfPropagated(p problem) problem {
 	o := p.object
-	if p.severity != Error || o.inlinedWith == nil || o.signature == nil || !strings.Contains(p.message, "non-existent variable") {
+	message, isAdmitted := strings.CutPrefix(p.message, validation.RunWillFail)
+	if p.severity != Error || o.inlinedWith == nil && !isAdmitted || o.signature == nil || !strings.Contains(p.message, "non-existent variable") {
 		return p
 	}
 	_, name, _, found := reference.Next(p.message)
 	if v, ok := reference.Of("params", name); found && ok && (o.passedParams[v.Name] || o.inlinedWith.hasParam(v.Name)) {
-		p.severity, p.message = Warning, p.message+" (valid only where Pipelines-as-Code inlines it)"
+		p.severity, p.message = Warning, message+" (valid only where Pipelines-as-Code inlines it)"
+		if o.inlinedWith == nil {
+			p.message = message + " (valid only where it is passed)"
+		}
 	}
 	return p
 }

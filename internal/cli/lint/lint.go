@@ -26,7 +26,7 @@ type Config struct {
 	DefaultWorkspace bool          // whether default-task-run-workspace-binding is set
 	NativeSidecars   bool          // whether enable-kubernetes-sidecar is set
 	SeveralPVCs      bool          // whether a task may bind several PVCs: true unless the coschedule setting is "workspaces"
-	Strict           bool          // reject unknown fields, as kubectl does
+	Strict           bool          // reject unknown fields also in files that are not meant for kubectl
 	Disabled         map[Rule]bool // the rules whose findings are dropped
 
 	// Overrides lists additional files to read. When a reference is resolved, definitions in these files take precedence over all
@@ -105,7 +105,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 
 	markInlined(all, in.index)
 	for _, o := range all {
-		referenceChecker{o, in.index, &in.Report, cfg.DefaultWorkspace}.check()
+		referenceChecker{referrer: o, index: in.index, totals: &in.Report, hasDefaultWorkspace: cfg.DefaultWorkspace}.check()
 		portabilityChecker{o, in.index, cfg}.check()
 	}
 	for _, o := range all {
@@ -114,6 +114,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 		checkCaches(o, in.index)
 	}
 
+	markResolved(files, all)
 	forEachFile(files, (*file).finishFindings)
 	for _, f := range files {
 		in.Report.Findings = append(in.Report.Findings, f.findings...)

@@ -98,7 +98,8 @@ func TestLintAgreesWithClusterAdmission(t *testing.T) {
 			report := check(t, string(c.Object), "-")
 			rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
 				related := func(path string) bool { return strings.HasPrefix(path, f.Field) || strings.HasPrefix(f.Field, path) }
-				return f.Severity == Error && (c.Verdict == "accept" || len(c.Paths) == 0 || slices.ContainsFunc(c.Paths, related))
+				isAdmitted := strings.HasPrefix(f.Message, validation.RunWillFail)
+				return f.Severity == Error && !isAdmitted && (c.Verdict == "accept" || len(c.Paths) == 0 || slices.ContainsFunc(c.Paths, related))
 			})
 			if report.Objects != 1 || rejected != (c.Verdict == "refuse") {
 				t.Errorf("%s: want %s %v, got %v", c.Name, c.Verdict, c.Paths, report)

@@ -45,6 +45,7 @@ type Object struct {
 	signature         *signature        // nil unless the object is a definition
 	usedParams        map[string]bool   // the params that any of its strings refers to
 	passedParams      map[string]bool   // the params that any reference to it passes
+	pathsInRepo       []string          // the files that its git references name
 	inlinedWith       *propagation      // not nil if Pipelines-as-Code inlines the object or its references
 	templated         map[string]bool   // not nil in a resource template: the dotted paths that have its variables
 }
@@ -113,7 +114,7 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	}
 	o.requestedVersions = requestedVersions(fields) // before unknown fields are dropped
 	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.Kind)
-	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, Limit: maxFindings + 1})
+	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, New: true, Limit: maxFindings + 1})
 	o.reportFields(shape)
 	if len(shape.Mistyped) > 0 {
 		o.reportErrors(slices.Concat(shape.Mistyped, shape.Missing)...)
@@ -194,6 +195,9 @@ func (o *Object) reportFieldMessage(severity Severity, text string) {
 	path, message, ok := strings.Cut(text, ": ")
 	if !ok {
 		path, message = "", text
+	}
+	if severity == Warning {
+		severity = severityOfWarning(message)
 	}
 	o.report(admissionRule(path, message), severity, path, message)
 }

@@ -139,8 +139,16 @@ func (c portabilityChecker) checkDefaults(specs crds.ParamSpecs, at *field.Path)
 func (c portabilityChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path) {
 	c.checkPipelineResults(spec, at.Child("results"))
 	enums := map[string][]string{}
-	for _, param := range spec.Params {
+	for i, param := range spec.Params {
 		enums["$(params."+param.Name+")"] = param.Enum
+		if param.Default == nil {
+			continue
+		}
+		reference.EachOf(*param.Default, func(name string) {
+			if ref, ok := reference.OfTask(name); ok && ref.Kind == reference.Result {
+				c.warnf(at.Child("params").Index(i).Child("default"), "Tekton does not expand $(%.80s) in a default: use it in the task's params", name)
+			}
+		})
 	}
 	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
 		if t.TaskSpec != nil && !t.TaskSpec.IsCustom() {

@@ -10,6 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
+	"millrace/internal/api/validation"
 )
 
 // A referenceChecker checks an object against the Tasks, Pipelines and StepActions that it names.
@@ -19,6 +20,7 @@ type referenceChecker struct {
 	index               *objectIndex
 	totals              *Report // counts the tasks and pipelines that are not checked
 	hasDefaultWorkspace bool
+	inOptionalTask      bool // see validation.OptionalTasks
 }
 
 func (r referenceChecker) check() {
@@ -50,7 +52,7 @@ func (r referenceChecker) find(kind, name string, resolver crds.ResolverRef, at 
 			fmt.Sprintf("%s %q is defined in %s and again in %s, so its use is not checked",
 				kind, name, m.nearest[0].document, m.nearest[1].document))
 	case m.likeliest.signature != nil:
-		return &use{signature: m.likeliest.signature, referrer: r.referrer, definition: m.likeliest, guessed: len(m.nearest) > 1}
+		return &use{signature: m.likeliest.signature, referrer: r.referrer, definition: m.likeliest, guessed: len(m.nearest) > 1, optional: r.inOptionalTask}
 	}
 	return nil
 }
@@ -151,15 +153,47 @@ func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path)
 	for _, w := range spec.Workspaces {
 		optionalWorkspaces[w.Name] = w.Optional
 	}
-	tasks := map[string]*use{}
+	tasks, optionalTasks := map[string]*use{}, validation.OptionalTasks(spec)
 	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
-		tasks[t.Name] = r.checkPipelineTask(t, optionalWorkspaces, at)
+		inner := r
+		inner.inOptionalTask = r.inOptionalTask || optionalTasks[t.Name]
+		tasks[t.Name] = inner.checkPipelineTask(t, optionalWorkspaces, at)
 	})
 	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
 		graph.Texts(t, at, func(text graph.Text) { checkResults(tasks, crds.NewString(text.Text), text.At) })
 	})
 	for i, result := range spec.Results {
 		checkResults(tasks, result.Value, at.Child("results").Index(i).Child("value"))
+	}
+	r.checkGuardedResults(spec, tasks, at.Child("results"))
+}
+
+// checkGuardedResults warns about a pipeline result that comes from a step with a when expression.
+func (r referenceChecker) checkGuardedResults(spec *crds.PipelineSpec, tasks map[string]*use, at *field.Path) {
+	if len(spec.Results) == 0 {
+		return
+	}
+	steps := map[string]string{} // by TASK.results.RESULT
+	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) {
+		var guarded map[string]string
+		if t.TaskSpec != nil {
+			guarded = guardedResults(&t.TaskSpec.TaskSpec)
+		} else if task := tasks[t.Name]; task != nil {
+			guarded = task.guardedResults
+		}
+		for result, step := range guarded {
+			steps[t.Name+".results."+result] = step
+		}
+	})
+	for i, result := range spec.Results {
+		reference.EachOf(result.Value, func(name string) {
+			_, rest, _ := strings.Cut(name, ".") // after tasks or finally
+			ref, _ := reference.OfTask("tasks." + rest)
+			if step, ok := steps[ref.Task+".results."+ref.Result]; ok {
+				r.referrer.report(ruleUnknownResult, Warning, at.Index(i).Child("value").String(), fmt.Sprintf(
+					"$(%s) has no value if the step %q is skipped: write the result in a step without when, or move when to the task", name, step))
+			}
+		})
 	}
 }
 
@@ -187,6 +221,7 @@ func (r referenceChecker) checkPipelineTask(t *crds.PipelineTask, optionalWorksp
 		task.definition.inlinedWith = task.propagated
 	}
 	task.checkParams(t.Params, t.Matrix, at)
+	task.confirmFailures(t.Params, at)
 	if !r.hasDefaultWorkspace {
 		task.checkRequiredWorkspaces(bound, at)
 	}
@@ -214,6 +249,8 @@ func checkResults(tasks map[string]*use, value crds.ParamValue, at *field.Path) 
 		ref, ok := reference.OfTask(name)
 		if task := tasks[ref.Task]; ok && ref.Result != "" && task != nil && !task.results[ref.Result] {
 			task.errorf(ruleUnknownResult, at, "%s has no result %q: correct the name, or declare it there", task.title, ref.Result)
+		} else if problem := validation.StringResultProblem(ref); problem != "" && task != nil && task.stringResults[ref.Result] {
+			task.reportf(ruleUnknownResult, Warning, at, "%s", problem)
 		}
 	}
 }

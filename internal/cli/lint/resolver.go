@@ -25,6 +25,9 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(),
 				`the git resolver ignores the param "token" when it clones a url: use gitToken`)
 		}
+		if param.Name == "pathInRepo" {
+			o.pathsInRepo = append(o.pathsInRepo, param.Value.StringVal)
+		}
 		if !slices.Contains(known, param.Name) {
 			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(),
 				fmt.Sprintf("the %s resolver has no param %q, so the value is ignored: %s",

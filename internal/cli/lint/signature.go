@@ -2,6 +2,7 @@ package lint
 
 import (
 	"fmt"
+	"strings"
 
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
@@ -16,8 +17,10 @@ type signature struct {
 	requiredParams     []string
 	workspaceOptional  map[string]bool // has a key for each workspace
 	requiredWorkspaces []string
-	results            map[string]bool // of a Task
-	tasks              map[string]bool // of a Pipeline
+	results            map[string]bool   // of a Task
+	stringResults      map[string]bool   // of a Task
+	guardedResults     map[string]string // of a Task; see guardedResults
+	tasks              map[string]bool   // of a Pipeline
 }
 
 // newSignature returns nil unless the object is a definition that could be decoded.
@@ -32,6 +35,10 @@ func newSignature(o *Object) *signature {
 			s.addWorkspace(w.Name, w.Optional)
 		}
 		s.results = namesOf(v.Spec.Results, func(r crds.TaskResult) string { return r.Name })
+		s.stringResults, s.guardedResults = map[string]bool{}, guardedResults(&v.Spec)
+		for _, r := range v.Spec.Results {
+			s.stringResults[r.Name] = r.Type == crds.ParamTypeString || r.Type == "" && r.Properties == nil
+		}
 	case *crds.Pipeline:
 		s.addParams(v.Spec.Params)
 		for _, w := range v.Spec.Workspaces {
@@ -42,6 +49,23 @@ func newSignature(o *Object) *signature {
 		return nil
 	}
 	return s
+}
+
+// guardedResults maps each result that is taken from a step with a when expression to the name of that step.
+func guardedResults(spec *crds.TaskSpec) map[string]string {
+	guarded, results := map[string]bool{}, map[string]string{}
+	for _, step := range spec.Steps {
+		guarded[step.Name] = len(step.When) > 0
+	}
+	for _, result := range spec.Results {
+		if result.Value == nil {
+			continue
+		}
+		if step, _, ok := strings.Cut(strings.TrimPrefix(result.Value.StringVal, "$(steps."), ".results."); ok && guarded[step] {
+			results[result.Name] = step
+		}
+	}
+	return results
 }
 
 func (s *signature) addParams(specs crds.ParamSpecs) {

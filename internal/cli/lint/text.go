@@ -28,6 +28,7 @@ func (d *document) checkText(o *Object, content yamlread.Document) {
 	for _, ignored := range content.Ignored { // only warnings, because kubectl also keeps the last value
 		d.addFinding(o, &yamlv3.Node{Line: ignored.Line, Column: ignored.Column}, RuleDuplicateKey, Warning, "", ignored.Message)
 	}
+	d.checkSyntaxTree(o)
 	for _, m := range foldedScript.FindAllSubmatchIndex(d.text, maxFindings) {
 		if key, first, second := m[3]-m[2], m[5]-m[4], m[7]-m[6]; first > key && second > key {
 			d.addFinding(o, lineAt(m[0]), ruleUnquotedValue, Warning, "", `YAML joins the lines of this script into one: write "script: |"`)

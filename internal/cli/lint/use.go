@@ -17,6 +17,7 @@ type use struct {
 
 	referrer, definition *Object
 	guessed              bool         // other definitions of the name are equally near
+	optional             bool         // the run may succeed without the task or step that has the reference
 	propagated           *propagation // not nil if the definition is a Task that is inlined
 }
 
@@ -32,6 +33,22 @@ func (u *use) reportf(rule Rule, severity Severity, at *field.Path, format strin
 
 func (u *use) errorf(rule Rule, at *field.Path, format string, args ...any) bool {
 	return u.reportf(rule, Error, at, format, args...)
+}
+
+// failsIfRunf reports a mistake that a cluster finds only when it starts the task.
+func (u *use) failsIfRunf(rule Rule, at *field.Path, format string, args ...any) bool {
+	if u.optional {
+		return u.reportf(rule, Warning, at, "the task fails if it runs: "+format, args...)
+	}
+	return u.errorf(rule, at, format, args...)
+}
+
+// paramErrorf reports a wrong param. A PipelineRun checks the params of its Tasks before it starts, but no others.
+func (u *use) paramErrorf(rule Rule, at *field.Path, format string, args ...any) bool {
+	if u.definition.Kind == crds.KindTask {
+		return u.errorf(rule, at, format, args...)
+	}
+	return u.failsIfRunf(rule, at, format, args...)
 }
 
 // checkParams checks the params and the matrix, which may be nil, of the run, task or step at a path.
@@ -53,13 +70,13 @@ func (u *use) checkParams(params crds.Params, matrix *crds.Matrix, at *field.Pat
 	for i, param := range params {
 		if spec, declared := u.params[param.Name]; declared {
 			if err := variables.Check(crds.ParamSpecs{spec}, params[i:i+1]); err != nil {
-				u.errorf(ruleParamType, at.Child("params").Index(i).Child("value"), "the value does not fit its declaration in %s: %v", u.title, err)
+				u.paramErrorf(ruleParamType, at.Child("params").Index(i).Child("value"), "the value does not fit its declaration in %s: %v", u.title, err)
 			}
 		}
 	}
 	for _, name := range u.requiredParams {
 		if !passed[name] && !u.propagated.hasParam(name) &&
-			!u.errorf(RuleMissingParam, at.Child("params"), "%s requires the param %q: pass it, or give it a default", u.title, name) {
+			!u.paramErrorf(RuleMissingParam, at.Child("params"), "%s requires the param %q: pass it, or give it a default", u.title, name) {
 			break
 		}
 	}
@@ -79,7 +96,7 @@ func (u *use) checkParamIsDeclared(name string, at *field.Path) {
 	isRunOfDefinition := u.referrer.Kind == u.definition.Kind+"Run"
 	switch {
 	case u.definition.Kind == crds.KindStepAction:
-		u.errorf(ruleUnknownParam, at, "%s has no param %q: %s", u.title, name, suggest(name, u.paramNames, advice))
+		u.paramErrorf(ruleUnknownParam, at, "%s has no param %q: %s", u.title, name, suggest(name, u.paramNames, advice))
 	case u.definition.usedParams[name], isRunOfDefinition && u.referrer.usedParams[name]: // for example in the concurrency group
 	case u.referrer.hasCacheParam(name):
 	case isRunOfDefinition && u.definition.inlinedWith.hasParam(name): // an inlined Task may use it
@@ -104,7 +121,7 @@ func checkEmbeddedParams(o *Object, declared crds.ParamSpecs, params crds.Params
 func (u *use) checkRequiredWorkspaces(bound map[string]bool, at *field.Path) {
 	for _, name := range u.requiredWorkspaces {
 		if !bound[name] && !u.propagated.hasWorkspace(name) &&
-			!u.errorf(RuleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
+			!u.failsIfRunf(RuleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
 			break
 		}
 	}
@@ -115,7 +132,7 @@ func (u *use) checkRequiredWorkspaces(bound map[string]bool, at *field.Path) {
 func (u *use) checkWorkspaceBinding(name string, optionalInPipeline bool, at *field.Path) {
 	switch optional, declared := u.workspaceOptional[name]; {
 	case !declared && !optionalInPipeline && u.propagated == nil:
-		u.errorf(RuleWorkspace, at, "%s has no workspace %q: remove the binding, or declare it there", u.title, name)
+		u.failsIfRunf(RuleWorkspace, at, "%s has no workspace %q: remove the binding, or declare it there", u.title, name)
 	case declared && optionalInPipeline && !optional:
 		u.errorf(RuleWorkspace, at, "%s requires the workspace %q, but the Pipeline's is optional: make both optional or both required", u.title, name)
 	}

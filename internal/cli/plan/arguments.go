@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -78,7 +79,8 @@ func (e *embedder) checkRequired(d declarations, params crds.Params, bindings []
 		case !ok:
 			errs = append(errs, fmt.Errorf("%s requires the param %q; pass -p %s=VALUE", d.owner, spec.Name, spec.Name))
 		case variables.Check(crds.ParamSpecs{spec}, passed[spec.Name]) != nil:
-			e.warnf("the run will fail, because %s requires a value of type %s for the param %q; change the value or the type", d.owner, kind, spec.Name)
+			errs = append(errs, fmt.Errorf("%s requires a value of type %s for the param %q%s",
+				d.owner, kind, spec.Name, cmp.Or(variables.QuoteHint(value), "; change the value or the type")))
 		}
 	}
 	bound := collect.Map(bindings, bindingName)

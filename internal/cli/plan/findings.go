@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/api/reference"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
@@ -40,7 +42,7 @@ func (p *Plan) reportOn(set *definitions.Set, isUsed func(*lint.Object, lint.Fin
 	}
 	for _, f := range set.Report.Findings {
 		switch {
-		case dropped[f], f.Rule == lint.RulePortability, isCheckedByNew(f), !used[f] && f.Severity == lint.Warning:
+		case dropped[f], f.Rule == lint.RulePortability, isCheckedByNew(f), p.args.mayFix(f), !used[f] && f.Severity == lint.Warning:
 			continue
 		case !used[f], f.Rule == lint.RuleDuplicateKey: // as for kubectl, the last value counts
 			f.Severity = lint.Warning
@@ -74,8 +76,26 @@ var runInput = regexp.MustCompile(`^spec\.((params|workspaces)|(pipeline|task)Sp
 // isCheckedByNew reports whether New reports a finding itself, once it has applied -p and -w: a run's missing params and workspaces,
 // and definitions that are not local. For an embedded spec, these are admission's warnings.
 func isCheckedByNew(f lint.Finding) bool {
+	isAdmitted := f.Severity == lint.Warning || strings.HasPrefix(f.Message, validation.RunWillFail)
 	return f.Rule == lint.RuleMissingDefinition ||
-		runInput.MatchString(f.Field) && (f.Rule == lint.RuleMissingParam || f.Rule == lint.RuleWorkspace || f.Severity == lint.Warning)
+		runInput.MatchString(f.Field) && (f.Rule == lint.RuleMissingParam || f.Rule == lint.RuleWorkspace || isAdmitted)
+}
+
+// mayFix reports whether f predicts a failure for a param or workspace that -p or -w sets.
+func (a Arguments) mayFix(f lint.Finding) bool {
+	if !strings.HasPrefix(f.Message, validation.RunWillFail) {
+		return false
+	}
+	_, name, _, _ := reference.Next(f.Message)
+	param, isParam := reference.Of("params", name)
+	setsParam := func(flag string) bool {
+		return strings.HasPrefix(flag, param.Name+"=") || strings.HasPrefix(flag, param.Name+".")
+	}
+	setsWorkspace := func(flag string) bool {
+		workspace, _, _ := strings.Cut(flag, "=")
+		return strings.Contains(f.Message, fmt.Sprintf("no workspace %q", workspace))
+	}
+	return isParam && slices.ContainsFunc(a.Params, setsParam) || slices.ContainsFunc(a.Workspaces, setsWorkspace)
 }
 
 // assumesDefaultTimeout reports whether f may compare a timeout with the default of timeouts.pipeline, which the cluster may have changed.

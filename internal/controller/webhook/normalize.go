@@ -18,7 +18,7 @@ type normalizedObject struct {
 
 // normalizeRequest normalizes the object of a request and, in an update, the old object.
 func normalizeRequest[T any](req admissionRequest) (current, old normalizedObject) {
-	o := fields.Options{V1Beta1: req.fromV1Beta1, Strict: req.strictFields}
+	o := fields.Options{V1Beta1: req.fromV1Beta1, Strict: req.strictFields, New: !req.isUpdate}
 	if req.isUpdate {
 		old = normalize[T](req.oldObject, o)
 		o.ExistingRemoved = old.Removed

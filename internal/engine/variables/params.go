@@ -55,9 +55,17 @@ func Check(specs crds.ParamSpecs, given crds.Params) error {
 		return fmt.Errorf("missing values for these params which have no default values: %s", missing)
 	}
 	if len(wrongType) > 0 {
-		return fmt.Errorf("param types don't match the user-specified type: %s", wrongType)
+		return fmt.Errorf("param types don't match the user-specified type: %s%s", wrongType, QuoteHint(values[wrongType[0]]))
 	}
 	return checkObjectKeys(specs, given)
+}
+
+// QuoteHint returns the text to append to an error about the type of value: "; " and [defaulting.QuoteAdvice], or "".
+func QuoteHint(value crds.ParamValue) string {
+	if advice := defaulting.QuoteAdvice(value); advice != "" {
+		return "; " + advice
+	}
+	return ""
 }
 
 // matchesType reports whether value has the wanted type. A string that is a single reference, such

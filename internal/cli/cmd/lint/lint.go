@@ -66,7 +66,7 @@ func New(streams command.Streams) *cobra.Command {
 	c.Flags().VarP(option.Choice(&format, "text", "json", "yaml"), "output", "o", "output format: text, json or yaml")
 	c.Flags().StringArrayVarP(&files, "filename", "f", nil, "a file or directory to check, like an argument; repeatable")
 	c.Flags().Lookup("filename").DefValue = "" // keep "(default [])" out of the help
-	c.Flags().BoolVar(&strict, "strict", false, "treat unknown fields as errors, as kubectl does")
+	c.Flags().BoolVar(&strict, "strict", false, "treat unknown fields as errors also in files that Pipelines-as-Code, Triggers or a resolver reads")
 	c.Flags().StringArrayVar(&assignments, "set", nil, "KEY=VALUE from feature-flags or config-defaults to assume; repeatable (default: Tekton's defaults)")
 	c.Flags().StringSliceVar(&disabled, "disable", nil, "rules to switch off, separated by commas; each finding ends with its rule's name")
 	return c

@@ -168,7 +168,8 @@ func (c *checker) checkParams(spec *crds.PipelineSpec) *failure.Failure {
 	}
 	if len(mistyped) > 0 {
 		return failure.New(crds.PipelineRunReasonParameterTypeMismatch, "PipelineRun %s parameters have mismatching types with Pipeline %s's parameters: "+
-			"parameters have inconsistent types : %s", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), mistyped)
+			"parameters have inconsistent types : %s%s", runinfo.Key(c.run), runinfo.QualifiedPipelineName(c.run), mistyped,
+			variables.QuoteHint(given[mistyped[0]]))
 	}
 	if f := c.checkObjectKeys(spec); f != nil {
 		return f

@@ -92,7 +92,8 @@ func crossProduct(v variables.Set, t *crds.PipelineTask, limit int) ([]map[strin
 		value := v.Param(param.Value)
 		if value.Type != crds.ParamTypeArray {
 			return nil, failure.New(crds.PipelineRunReasonInvalidMatrixParameterTypes,
-				"parameters of type array only are allowed, but param %q has type %q in pipelineTask %q", param.Name, expand.TypeOf(value), t.Name)
+				"parameters of type array only are allowed, but param %q has type %q in pipelineTask %q%s",
+				param.Name, expand.TypeOf(value), t.Name, variables.QuoteHint(value))
 		}
 		values[i] = value.ArrayVal
 		total = min(total, limit+1) * len(value.ArrayVal) // cap total to avoid overflow; an empty array still makes it 0

@@ -1,0 +1,150 @@
+package validation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/internal/api/defaulting"
+	"millrace/internal/api/graph"
+	"millrace/internal/api/reference"
+)
+
+// An inputChecker warns about the params and workspaces that a pipeline gives to its tasks, where Tekton's admission accepts a mistake.
+type inputChecker struct {
+	*validationReport
+
+	scope *variableScope // only the pipeline's own params and workspaces, and those of its run
+}
+
+func (r *validationReport) warnAboutTaskInputs(spec *crds.PipelineSpec, s *variableScope, fldPath *field.Path) {
+	if r.Remote {
+		return
+	}
+	c := inputChecker{r, s}
+	for i := range spec.Tasks {
+		c.checkTask(&spec.Tasks[i], fldPath.Child("tasks").Index(i))
+	}
+	for i := range spec.Finally {
+		c.checkTask(&spec.Finally[i], fldPath.Child("finally").Index(i))
+	}
+}
+
+func (c inputChecker) checkTask(t *crds.PipelineTask, fldPath *field.Path) {
+	if hasEmbeddedSteps(*t) {
+		c.checkEmbeddedParams(t, fldPath)
+	}
+	graph.TextsOutsideSpec(&crds.PipelineTask{When: t.When}, fldPath, c.checkText)
+	defer c.failsOnlyIf(c.optionalTasks[t], taskFailsIfRun)()
+	graph.TextsOutsideSpec(&crds.PipelineTask{TaskRef: t.TaskRef, PipelineRef: t.PipelineRef, Workspaces: t.Workspaces}, fldPath, c.checkText)
+	var used map[string]bool
+	if hasEmbeddedSteps(*t) {
+		used = ParamsAlwaysUsed(&t.TaskSpec.TaskSpec)
+		c.checkEmbeddedWorkspaces(t, fldPath.Child("workspaces"))
+		c.checkEmbeddedSteps(t, fldPath.Child("taskSpec", "steps"))
+	}
+	checkParams := func(params crds.Params, fldPath *field.Path) {
+		for i, param := range params {
+			restore := c.failsOnlyIf(c.failurePhrase == "" && !used[param.Name], FailsIfUsed)
+			reference.EachOf(param.Value, func(name string) { c.checkReference(name, fldPath.Index(i).Child("value")) })
+			restore()
+		}
+	}
+	checkParams(t.Params, fldPath.Child("params"))
+	if t.Matrix != nil {
+		checkParams(t.Matrix.Params, fldPath.Child("matrix", "params"))
+		for i, include := range t.Matrix.Include {
+			checkParams(include.Params, fldPath.Child("matrix", "include").Index(i).Child("params"))
+		}
+	}
+}
+
+func (c inputChecker) checkText(text graph.Text) {
+	reference.Each(text.Text, func(name string) { c.checkReference(name, text.At) })
+}
+
+func (c inputChecker) isRejected(fldPath *field.Path) bool {
+	return c.atErrorLimit() || slices.ContainsFunc(c.errs, func(err *field.Error) bool { return strings.HasPrefix(err.Field, fldPath.String()) })
+}
+
+func (c inputChecker) checkReference(name string, fldPath *field.Path) {
+	if !strings.HasPrefix(name, "params.") && !strings.HasPrefix(name, "params[") || c.isRejected(fldPath) {
+		return
+	}
+	v, ok := reference.Of("params", name)
+	info, declared := c.scope.params[v.Name]
+	key, keyed := v.Key()
+	_, hasKey := info.objectKeys[key]
+	var problem *refProblem
+	switch {
+	case ok && v.Rest != "" && c.scope.declaresParam(v.Name+v.Rest):
+	case isUnquotedBracket(name, ok):
+		problem = unquotedBracketWarning()
+	case !declared && c.scope.isPipeline:
+		c.warnf(fldPath, "$(%s): the pipeline has no such param, so each run must pass it: declare it in params, or correct the name", truncate(name))
+	case !declared:
+		problem = c.scope.unknownParamProblem(name)
+	case info.paramType == crds.ParamTypeArray:
+		problem = checkIndex(v, info)
+	case info.paramType == crds.ParamTypeObject:
+		if keyed && !hasKey && len(info.objectKeys) > 0 {
+			problem = refWarning("object %q has no key %q: declare it in its properties, or correct the name", truncate(v.Name), truncate(key))
+		}
+	case v.Whole() && info.quoteAdvice() != "":
+		c.warnf(fldPath, "$(%s): %s", truncate(name), stringParamProblem(v, info).message)
+	case v.Rest != "" && !v.Whole():
+		problem = stringParamProblem(v, info)
+	}
+	if problem != nil {
+		c.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), problem.message)
+	}
+}
+
+// checkEmbeddedParams repeats a check that precedes the first task, so it does not matter whether t would run.
+func (c inputChecker) checkEmbeddedParams(t *crds.PipelineTask, fldPath *field.Path) {
+	declared, passed := indexParams(t.TaskSpec.Params), passedParams(t)
+	for i, param := range t.Params {
+		want, got := declared[param.Name].paramType, defaulting.ValueType(param.Value)
+		if want != "" && want != got && !strings.HasPrefix(param.Value.StringVal, "$(") {
+			c.warnf(fldPath.Child("params").Index(i).Child("value"), RunWillFail+"param %q has type %s, but %s", truncate(param.Name), want,
+				cmp.Or(defaulting.QuoteAdvice(param.Value), fmt.Sprintf("the value has type %s: change one of them", got)))
+		}
+	}
+	for i, spec := range t.TaskSpec.Params {
+		if spec.Default == nil && !passed[spec.Name] && !c.scope.isPipeline && !c.scope.declaresParam(spec.Name) {
+			c.warnf(fldPath.Child("taskSpec", "params").Index(i),
+				RunWillFail+"$(params.%s) has no value and no default: pass it to the task", truncate(spec.Name))
+		}
+	}
+}
+
+// checkEmbeddedSteps finds the unknown params that admission accepts in a run: those in finally, and those that only another task has.
+func (c inputChecker) checkEmbeddedSteps(t *crds.PipelineTask, fldPath *field.Path) {
+	if c.scope.isPipeline {
+		return
+	}
+	own, passed := &variableScope{params: indexParams(t.TaskSpec.Params), pipelineScope: c.scope}, passedParams(t)
+	isKnown := func(name string) bool { return passed[name] || own.declaresParam(name) }
+	for i := range t.TaskSpec.Steps {
+		restore := c.failsOnlyIf(len(t.TaskSpec.Steps[i].When) > 0, stepFailsIfRun)
+		eachCommandReference(&t.TaskSpec.Steps[i], func(name string) {
+			if v, ok := reference.Of("params", name); ok && !isKnown(v.Name) && !isKnown(v.Name+v.Rest) && !c.isRejected(fldPath.Index(i)) {
+				c.warnRunWillFailf(fldPath.Index(i), field.OmitValueType{}, "$(%s): %s", truncate(name), own.unknownParamProblem(name).message)
+			}
+		})
+		restore()
+	}
+}
+
+func (c inputChecker) checkEmbeddedWorkspaces(t *crds.PipelineTask, fldPath *field.Path) {
+	for i, w := range t.Workspaces {
+		isRequired := func(d crds.WorkspaceDeclaration) bool { return d.Name == w.Name && !d.Optional && !c.scope.isPipeline }
+		if name := cmp.Or(w.Workspace, w.Name); !c.scope.workspaces[name] && slices.ContainsFunc(t.TaskSpec.Workspaces, isRequired) {
+			c.warnRunWillFailf(fldPath.Index(i), name, "the pipeline has no workspace %q: add it to spec.workspaces, or correct the name", truncate(name))
+		}
+	}
+}
