@@ -23,6 +23,8 @@ func TestReconcilerAndWebhookAgreeOnWhichPipelineRunsAreInvalid(t *testing.T) {
 		"# Some variables are not for pod templates.":            "detected by the TaskRun",
 		"# An index beyond the end is found by the run.":         "detected at run time",
 		"# What the pipeline wants and does not get is told of.": "runOf supplies the missing values",
+		"# A problem in an embedded task is certain":             "detected by the TaskRun",
+		"# A step of a finally task uses an unknown":             "detected by the TaskRun",
 		"# For instance here.":                                   "detected by the TaskRun",
 		"# Tekton looks for no array of the pipeline":            "detected by the TaskRun",
 		"# An object has keys, also beside a custom task.":       "the planner supports it",
