@@ -12,6 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun"
+	"millrace/internal/engine/taskrun"
+	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
 )
 
@@ -85,4 +87,26 @@ func readCompleted[T any, P interface {
 		return &run, nil
 	}
 	return get(ctx, key)
+}
+
+const noRoom = "the annotations of a finally task are near Kubernetes' limit of 256 KiB, so " + crds.AnnotationFailures +
+	" is truncated or left out; remove large annotations from the run, its Pipeline or the Task"
+
+// These actions report that the list has not fit.
+type (
+	warnPipelineRun struct{}
+	warnTaskRun     struct{}
+)
+
+func (warnPipelineRun) String() string { return "warn that the failures are not all listed" }
+func (warnTaskRun) String() string     { return warnPipelineRun{}.String() }
+
+func (warnPipelineRun) Perform(_ context.Context, p *pipelinerun.Pass) (replan bool, _ error) {
+	p.Warn(runwarning.FailuresNotListed, noRoom)
+	return false, nil
+}
+
+func (warnTaskRun) Perform(_ context.Context, p *taskrun.Pass) (replan bool, _ error) {
+	p.Warn(runwarning.FailuresNotListed, noRoom)
+	return false, nil
 }

@@ -40,8 +40,11 @@ const causeResult = "(cause)"
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
 func PipelineRuns() pipelinerun.Feature {
+	revise := func(pl *planner.Planner, p planner.Plan) planner.Plan {
+		return clearInPipelineRun(pl, fitInChildren(p))
+	}
 	return pipelinerun.Feature{
-		Results: addCause, Plan: planner.Feature{BeforeTask: noteFailures, Revise: clearInPipelineRun}, Children: children.Feature{Annotate: annotate},
+		Results: addCause, Plan: planner.Feature{BeforeTask: noteFailures, Revise: revise}, Children: children.Feature{Annotate: annotate},
 	}
 }
 

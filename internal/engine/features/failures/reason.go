@@ -11,7 +11,7 @@ import (
 // TaskRuns applies crds.AnnotationStepFailureReason.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{Plan: planner.Feature{Revise: func(pl *planner.Planner, p planner.Plan) planner.Plan {
-		return clearInTaskRun(pl, useGenericReason(pl, p))
+		return clearInTaskRun(pl, useGenericReason(pl, fitInTaskRun(pl, p)))
 	}}}
 }
 
