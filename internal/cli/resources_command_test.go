@@ -61,5 +61,5 @@ func TestResourcesListsTheTaskRunsOnce(t *testing.T) {
 	storeRuns(server, 110) // too many for one label selector
 	code, out, errOut := runCLI(t, nil, "resources", "ci", "--kubeconfig", kubeconfig)
 	require.Contains(t, fmt.Sprint(code, errOut, out), "0STEP", "d : s (110)")
-	require.Equal(t, len(server.TakeRequests()), 4) // the PipelineRuns, two pages of TaskRuns, and the latest PipelineRun
+	require.Equal(t, len(server.TakeRequests()), 5) // the PipelineRuns, two pages of TaskRuns, the latest PipelineRun, and the LimitRanges
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -65,12 +66,14 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 		return err
 	}
 	var histories []usage.History
+	var adviser usage.Adviser
 	if len(taskRuns) > 0 {
 		request := client.RunRequest(client.API.Get(), crds.KindPipelineRun).Name(taskRuns[len(taskRuns)-1].Labels[crds.LabelPipelineRun])
 		latest, err := call.Get[crds.PipelineRun](ctx, request, crds.KindPipelineRun)
 		if err != nil {
 			return err
 		}
+		adviser.Specs = latest.Spec.TaskRunSpecs
 		byTask := map[string][]*crds.TaskRun{}
 		for _, tr := range taskRuns {
 			task := tr.Labels[crds.LabelPipelineTask]
@@ -86,13 +89,17 @@ func advise(ctx context.Context, streams command.Streams, client *cluster.Client
 	}
 	if len(histories) == 0 {
 		return fmt.Errorf("no step of %s has been measured; wait for a task to complete on Millrace 0.7.0 or later", name)
-	} else if format != "text" {
-		return command.PrintJSONOrYAML(streams.Out, format, collect.Map(histories, usage.History.Report))
+	}
+	if adviser.LimitRanges, err = cluster.List[corev1.LimitRange](ctx, client.API.Get().Namespace(client.Namespace).Resource("limitranges")); err != nil {
+		streams.Warn("cannot list the namespace's LimitRanges, so check the advice against them yourself: " + err.Error())
+	}
+	if format != "text" {
+		return command.PrintJSONOrYAML(streams.Out, format, collect.Map(histories, adviser.Report))
 	}
 	rows := collect.Map(histories, func(h usage.History) usage.Row {
 		return usage.Row{Step: h.Combined(), Label: fmt.Sprintf("%s : %s (%d)", h.Task, h.Samples[0].Name, len(h.Samples))}
 	})
-	lines := slices.Concat(usage.Table(rows), []string{"", legend}, usage.Advice(histories))
+	lines := slices.Concat(usage.Table(rows), []string{"", legend}, adviser.Advice(histories))
 	_, err = io.WriteString(streams.Out, strings.Join(lines, "\n")+"\n")
 	return err
 }
