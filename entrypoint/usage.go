@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
+	"unsafe"
 )
 
 // sampleInterval is short enough to see memory that a step holds for a tenth of a second.
@@ -64,11 +66,13 @@ func (c counters) get(key string) int64 {
 
 // A memorySampler keeps the highest figures that it has read from memory.stat.
 //
-// After the first sample it must not allocate, and so must not open a file either. A process that asks for memory in a full cgroup
-// invokes the OOM killer, which kills that process too if the command is still exiting. The Go runtime's own allocations remain a small risk.
+// A sample does not allocate. A process that asks for memory in a full cgroup invokes the OOM killer, which kills that process too if the
+// command is still exiting. What the kernel allocates for the open file, and the Go runtime's own allocations, remain a small risk.
+//
+// The file is open only during a sample, because an open file would keep the step from unmounting its cgroup.
 type memorySampler struct {
 	v2   bool
-	stat *os.File
+	path *byte // of memory.stat, as a C string
 	buf  []byte
 
 	needed      int64 // includes the files in a tmpfs
@@ -76,13 +80,29 @@ type memorySampler struct {
 }
 
 func (c cgroup) newMemorySampler() (*memorySampler, error) {
-	stat, err := os.Open(filepath.Join(c.memory, "memory.stat"))
-	return &memorySampler{v2: c.v2, stat: stat, buf: make([]byte, 4096)}, err
+	stat := filepath.Join(c.memory, "memory.stat")
+	path, err := syscall.BytePtrFromString(stat)
+	if err == nil {
+		_, err = os.Stat(stat)
+	}
+	return &memorySampler{v2: c.v2, path: path, buf: make([]byte, 4096)}, err
+}
+
+// read returns nothing if the step has unmounted the cgroup. It does not call syscall.Open, which would allocate a copy of the path.
+func (m *memorySampler) read() counters {
+	workingDir := -100 // AT_FDCWD
+	const flags = syscall.O_RDONLY | syscall.O_CLOEXEC | syscall.O_NONBLOCK
+	fd, _, errno := syscall.Syscall(syscall.SYS_OPENAT, uintptr(workingDir), uintptr(unsafe.Pointer(m.path)), flags) //nolint:gosec // m keeps the path alive
+	if errno != 0 {
+		return nil
+	}
+	n, _ := syscall.Read(int(fd), m.buf)
+	_ = syscall.Close(int(fd))
+	return m.buf[:max(0, n)]
 }
 
 func (m *memorySampler) sample() {
-	n, _ := m.stat.ReadAt(m.buf, 0)
-	stat := counters(m.buf[:n])
+	stat := m.read()
 	if m.v2 {
 		m.needed = max(m.needed, stat.get("anon")+stat.get("shmem"))
 		m.reclaimable = max(m.reclaimable, stat.get("file")-stat.get("shmem")+stat.get("slab_reclaimable"))
@@ -132,7 +152,6 @@ func measureUsage(c cgroup) (stop func() string) {
 		}
 	}()
 	return func() string {
-		defer memory.stat.Close()
 		close(done)
 		<-stopped
 		if memory.sample(); memory.needed == 0 {

@@ -66,15 +66,13 @@ func TestUsageIsReadFromTheContainersOwnCgroup(t *testing.T) {
 }
 
 // An entrypoint that allocates while its command runs out of memory can be killed too, and then cannot start the next step.
-func TestSamplingNeitherAllocatesNorOpensAFile(t *testing.T) {
+func TestSamplingDoesNotAllocate(t *testing.T) {
 	for _, v2 := range []bool{false, true} {
 		root := t.TempDir()
 		cgroupFiles(t, root, v2, 1, 0, 0, 1, 0, 0)
 		memory, err := findCgroup(root, "0::/").newMemorySampler()
 		must(t, err)
-		defer memory.stat.Close()
 		cgroupFiles(t, root, v2, 40, 8, 300, 348, 0, 0)
-		must(t, os.RemoveAll(root))
 		if allocations := testing.AllocsPerRun(100, memory.sample); allocations != 0 || memory.needed != 48<<20 || memory.reclaimable != 300<<20 {
 			t.Errorf("v2=%v: a sample allocates %v times, and finds %d needed and %d reclaimable bytes; want 0, 48 MiB and 300 MiB",
 				v2, allocations, memory.needed, memory.reclaimable)
@@ -94,4 +92,23 @@ func TestUsageNeverTakesTheRoomOfAResult(t *testing.T) {
 			t.Errorf("with a result of %d bytes, the message is %s", size, message)
 		}
 	}
+}
+
+func TestMeasuringLetsAStepUnmountItsCgroup(t *testing.T) {
+	root := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		cgroupFiles(t, root, false, 7, 0, 0, 7, 0, 0)
+		stop := measureUsage(findCgroup(root, "0::/"))
+		time.Sleep(sampleInterval * 3 / 2)
+		open, _ := filepath.Glob("/proc/self/fd/*")
+		for _, fd := range open {
+			if target, _ := os.Readlink(fd); strings.HasPrefix(target, root) {
+				t.Errorf("%s is open between two samples", target)
+			}
+		}
+		must(t, os.RemoveAll(filepath.Join(root, "memory")))
+		if got := stop(); !strings.HasPrefix(got, fmt.Sprint(7<<20, " ")) {
+			t.Errorf("the usage is %q, want the 7 MiB from before the unmount", got)
+		}
+	})
 }
