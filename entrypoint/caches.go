@@ -10,15 +10,17 @@ import (
 )
 
 // useCaches adds the variables for the step's build caches. Call the returned function after the command.
-func (s stepRunner) useCaches() (share func(), _ error) {
+// unused has a word NAME=VARIABLE for each cache that the step does without because of that variable.
+func (s stepRunner) useCaches() (share func(), unused []string, _ error) {
 	step := buildtools.Step{Root: s.cacheRoot, Lasting: slices.Concat(s.workspaceDirs, s.lastingDirs)}
 	var chosen []string
 	for _, entry := range s.caches {
 		name, dir, _ := strings.Cut(entry, "=")
 		if kept, err := step.Use(name, dir); err != nil {
-			return nil, fmt.Errorf("setting up the cache %q: %w", name, err)
+			return nil, nil, fmt.Errorf("setting up the cache %q: %w", name, err)
 		} else if kept != "" {
 			logf("warning: this step does not use the cache %q, because %s is %q; remove that variable to use the cache", name, kept, os.Getenv(kept))
+			unused = append(unused, name+"="+kept)
 		}
 		if step.Chose(dir) {
 			chosen = append(chosen, dir)
@@ -28,5 +30,5 @@ func (s stepRunner) useCaches() (share func(), _ error) {
 		for _, dir := range chosen {
 			buildtools.Share(dir)
 		}
-	}, nil
+	}, unused, nil
 }

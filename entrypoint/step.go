@@ -32,6 +32,8 @@ type stepExit struct {
 	usage     string // the result of measureUsage
 	signalled bool   // the container received a signal while the command ran
 
+	unusedCaches []string // the result of useCaches
+
 	hasSecrets  bool   // the results contain a secret, or could not be checked
 	secretMarks string // identify those secrets, if they are known
 }
@@ -105,12 +107,14 @@ func (s stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error
 	if err != nil {
 		return stepExit{}, err
 	}
-	shareCaches, err := s.useCaches()
+	shareCaches, unusedCaches, err := s.useCaches()
 	if err != nil {
 		return stepExit{}, err
 	}
 	defer shareCaches()
-	return s.execute(path, signals)
+	exit, err := s.execute(path, signals)
+	exit.unusedCaches = unusedCaches
+	return exit, err
 }
 
 // createStepFiles creates the step's directories and script. It runs after the earlier steps have

@@ -125,9 +125,9 @@ func BenchmarkCacheMemory(b *testing.B) {
 			check(os.Truncate(dir+"/0/0", 64e6))
 		}
 		message, _, save := first.exec(b, "save")
-		check(json.Unmarshal([]byte(message), &reports))
+		reports = cachespec.DecodeReports(message, 2, "")
 		restored, _, restore := newCachePod(reports).exec(b, "restore")
-		if strings.Count(restored, `"hit":true`) != 2 {
+		if r := cachespec.DecodeReports(restored, 2, ""); !r[0].Hit || !r[1].Hit {
 			b.Fatalf("saved %s, and restored %s", message, restored)
 		}
 		b.Logf("saved %s, and restored %s", message, restored)
@@ -158,12 +158,11 @@ func BenchmarkRestore(b *testing.B) {
 	first.exec(b, "restore")
 	shell(`cp -al "$FILES/." pod/0/a; tar -C "$FILES" -c . | zstd -q1 >files.zst`)
 	message, _, _ := first.exec(b, "save")
-	var saved []cachespec.Report
-	check(json.Unmarshal([]byte(message), &saved))
+	saved := cachespec.DecodeReports(message, 1, "")
 	var ratios, rates, peaks []float64
 	for b.Loop() {
 		message, restore, peak := newCachePod(saved[0].Digest).exec(b, "restore")
-		if !strings.Contains(message, `"hit":true`) {
+		if !cachespec.DecodeReports(message, 1, "")[0].Hit {
 			b.Fatalf("saved %v, and restored %s", saved, message)
 		}
 		shell("rm -rf pod; sync")

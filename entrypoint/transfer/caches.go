@@ -53,7 +53,7 @@ func (t transfer) cache(job cachespec.Job) layers.Cache {
 	}
 }
 
-// forEachCache handles two caches at a time, and returns their reports as JSON.
+// forEachCache handles two caches at a time, and returns their reports as a termination message.
 func (t transfer) forEachCache(ctx context.Context, do func(context.Context, cachespec.Job) (cachespec.Report, error)) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, t.timeLimit)
 	defer cancel()
@@ -67,18 +67,17 @@ func (t transfer) forEachCache(ctx context.Context, do func(context.Context, cac
 		})
 	}
 	err := group.Wait()
-	message, encodeErr := json.Marshal(reports)
-	return string(message), cmp.Or(err, encodeErr)
+	return cachespec.EncodeReports(reports), err
 }
 
 func (t transfer) noteOutcome(report *cachespec.Report, start time.Time, problem string, err error) {
 	report.Seconds = (time.Duration(report.Seconds*float64(time.Second)) + time.Since(start)).Round(100 * time.Millisecond).Seconds()
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("it took more than %s, a quarter of the task's timeout", t.timeLimit)
+		err = fmt.Errorf("it took more than %s, a quarter of the task's timeout; raise the timeout, or cache fewer files", t.timeLimit)
 	}
 	if err != nil {
 		log.Printf("warning: cache %q: %s: %v", report.Name, problem, err)
-		report.Warn(fmt.Sprintf("%s: %.*s", problem, 600/(1+len(t.caches)), err)) // the termination message is limited
+		report.Warn(fmt.Sprintf("%s: %.400s", problem, err)) // the termination message is limited
 	}
 }
 

@@ -44,12 +44,10 @@ func (p *cachePod) files() string { return filepath.Join(p.job.Volume, p.job.Pat
 func (p *cachePod) do(t *testing.T, args ...string) cachespec.Report {
 	t.Helper()
 	jobs := must(json.Marshal([]cachespec.Job{p.job}))
-	var reports []cachespec.Report
 	flags := []string{"-caches", string(jobs), "-dir", p.dir, "-repository", p.repository, "-wait_file", p.dir + "/out", "-source", p.job.Volume}
 	flags = append(flags, "-plain_http=127.0.0.1")
 	message := must(run(t.Context(), slices.Concat(flags, p.flags, args)))
-	check(json.Unmarshal([]byte(message), &reports))
-	return reports[0]
+	return cachespec.DecodeReports(message, 1, "")[0]
 }
 
 // prestart returns the arguments of a pod that restores the predicted state before it learns its own.

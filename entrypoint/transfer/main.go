@@ -6,7 +6,7 @@
 // The termination message holds the error. Otherwise it is JSON: after a pull, what could not be merged exactly, if
 // anything, and after a push, the new digests and the time that both commands took.
 //
-// The subcommands "restore" and "save" do the same for build caches. Their message lists one cachespec.Report for each cache.
+// The subcommands "restore" and "save" do the same for build caches. cachespec.EncodeReports writes their message.
 package main
 
 import (

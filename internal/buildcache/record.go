@@ -75,6 +75,11 @@ func (e Entry) replaces(old Entry) bool {
 	return old.key() == e.key()
 }
 
+// isCurrent reports whether the cache has been neither cleared nor started again since e was read.
+func (e Entry) isCurrent(record *crds.ResolutionRequest, now time.Time) bool {
+	return e.Cleared == record.Annotations[ClearedPrefix+e.Name] && now.Sub(e.Started) < MaxAge
+}
+
 // Entries returns the record's entries that have not expired, sorted by name.
 func Entries(record *crds.ResolutionRequest, now time.Time) (entries []Entry) {
 	valid := validEntries(record, now)
@@ -89,8 +94,7 @@ func validEntries(record *crds.ResolutionRequest, now time.Time) map[string]Entr
 	valid := map[string]Entry{}
 	for key, value := range record.Status.Annotations {
 		var e Entry
-		if json.Unmarshal([]byte(value), &e) == nil && e.Cleared == record.Annotations[ClearedPrefix+e.Name] &&
-			now.Sub(e.Started) < MaxAge && e.Size <= 2*e.NormalSize+growthAllowance {
+		if json.Unmarshal([]byte(value), &e) == nil && e.isCurrent(record, now) && e.Size <= 2*e.NormalSize+growthAllowance {
 			valid[key] = e
 		}
 	}
@@ -179,14 +183,19 @@ func Changes(record *crds.ResolutionRequest, saved []Entry, now time.Time) (map[
 		changes[key] = nil
 	}
 	valid := validEntries(record, now)
+	// A task that started before its cache was cleared or expired must not overwrite what another task has saved since.
+	saved = slices.DeleteFunc(slices.Clone(saved), func(e Entry) bool { return !e.isCurrent(record, now) })
 	maps.DeleteFunc(valid, func(_ string, old Entry) bool {
 		return slices.ContainsFunc(saved, func(e Entry) bool { return e.replaces(old) })
 	})
 	kept := slices.SortedFunc(maps.Keys(valid), func(a, b string) int {
 		return cmp.Or(valid[b].Scope.importance()-valid[a].Scope.importance(), valid[b].Saved.Compare(valid[a].Saved), strings.Compare(a, b))
 	})
-	for _, key := range kept[:min(len(kept), maxEntries-cachespec.MaxCaches)] {
-		delete(changes, key)
+	for i, key := range kept[:min(len(kept), maxEntries)] {
+		mayDisplace := func(e Entry) bool { return e.Scope.importance() >= valid[key].Scope.importance() }
+		if i < maxEntries-len(saved) || !slices.ContainsFunc(saved, mayDisplace) {
+			delete(changes, key)
+		}
 	}
 	for _, e := range saved {
 		raw, err := json.Marshal(e)

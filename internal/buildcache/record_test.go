@@ -108,3 +108,24 @@ func TestCacheThatMayFillAVolumeIsNotRestoredForEver(t *testing.T) {
 	record.Annotations = map[string]string{ClearedPrefix + "c": "7"}
 	require.Equal(t, stored(fix), cachespec.Stored{})
 }
+
+func TestSaveErasesNoOtherEntry(t *testing.T) {
+	branches := make([]Scope, maxEntries)
+	for i := range branches {
+		branches[i] = Scope{Kind: Branch, Name: strconv.Itoa(i)}
+	}
+	record := recordWith(t, branches...)
+	save(t, record, Choose(record, branches[7], "r", "c", start), 1, start)
+	require.Equal(t, len(Entries(record, start)), maxEntries)
+	for i := range 3 { // a pull request displaces only another pull request
+		save(t, record, Choose(record, Scope{Kind: PullRequest, Name: strconv.Itoa(i)}, "r", "other", start), 1, start)
+		require.Equal(t, len(Entries(record, start)), maxEntries+1)
+	}
+
+	record = recordWith(t, mainBranch)
+	slow := Choose(record, mainBranch, "r", "c", start)
+	record.Annotations = map[string]string{ClearedPrefix + "c": "7"}
+	save(t, record, Choose(record, mainBranch, "r", "c", start), 5, start)
+	save(t, record, slow, 1, start)
+	require.Equal(t, Choose(record, mainBranch, "r", "c", start).Base.Size, 5)
+}

@@ -115,7 +115,7 @@ func (s registrySpace) secretsStayWhereStepsPutThem(cli string) {
 	}
 	require.Contains(s.t, places["the logs of leaky-notify-pod"], "kept: StepFailed", "| printed")
 	require.Contains(s.t, places["describe leaky"], "https://ci:***@git.example.com")
-	require.Contains(s.t, places["describe caching"], "Cache fine of write: miss, saved", "Cache leak of write: not saved: a secret of the task is in")
+	require.Contains(s.t, places["describe caching"], "Cache fine of write: miss, saved", `cache "leak": not saved: a secret of the task is in`)
 	require.Contains(s.t, places["the registry"], "harmless")
 }
 

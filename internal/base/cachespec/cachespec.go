@@ -77,6 +77,15 @@ type Report struct {
 	Percent       int     `json:"percent,omitempty"` // how much of the volume's free space the restored files took
 	Full          bool    `json:"full,omitempty"`    // the volume was nearly full while the steps ran, and they failed
 	Warning       string  `json:"warning,omitempty"`
+
+	// Only the controller sets these.
+	Note    string `json:"note,omitempty"`    // a remark that is no problem, such as why the run only restores
+	Dropped string `json:"dropped,omitempty"` // if set, the run's later pods do without the cache, for this reason
+}
+
+// Unused reports whether the task went without the cache. No container has then reported on it.
+func (r Report) Unused() bool {
+	return r.Warning != "" && r.Arch == "" && r.Seconds == 0 && !r.Hit && r.Digest == ""
 }
 
 // Warn adds a warning, unless it is empty.

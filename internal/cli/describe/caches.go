@@ -7,7 +7,8 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// cacheNotes returns a line for each cache of each task, and the caches' warnings.
+// cacheNotes returns a line for each cache of each task, and the warnings in the reports of a run that has no warnings of its own.
+// Releases up to 0.7 stored them only there.
 func cacheNotes(root *Task) (notes, warnings []string) {
 	walkWithRoot(root, root.Name, func(path string, t *Task) {
 		for _, c := range t.Caches {
@@ -18,10 +19,10 @@ func cacheNotes(root *Task) (notes, warnings []string) {
 			if c.Digest != "" {
 				outcome += ", saved " + terminal.ByteSize(c.SavedBytes)
 			}
-			if !strings.HasPrefix(c.Warning, "not used") {
-				notes = append(notes, fmt.Sprintf("%s%s, %.1fs", title, outcome, c.Seconds))
+			if !c.Unused() {
+				notes = append(notes, strings.TrimSuffix(fmt.Sprintf("%s%s, %.1fs; %s", title, outcome, c.Seconds, c.Note), "; "))
 			}
-			if c.Warning != "" {
+			if c.Warning != "" && !t.hasRunWarnings {
 				warnings = append(warnings, title+c.Warning)
 			}
 		}

@@ -92,6 +92,8 @@ type Task struct {
 	Usage []stepusage.Step `json:"usage,omitempty"`
 	// Caches reports on the build caches of a completed TaskRun.
 	Caches []cachespec.Report `json:"caches,omitempty"`
+	// hasRunWarnings is set if the TaskRun has crds.StatusWarnings, which then include those of its caches.
+	hasRunWarnings bool
 
 	end         time.Time // when it completed or, until then, now; zero if unknown
 	needs       []*Task   // the tasks that it depends on

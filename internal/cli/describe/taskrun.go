@@ -63,6 +63,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	t.Retries, t.results, t.warnings = len(tr.Status.RetriesStatus), tr.Status.Results, warnings
 	t.TransferSeconds, _ = strconv.ParseFloat(cmp.Or(tr.Status.Annotations[crds.StatusWorkspaceSeconds], "0"), 64)
 	_ = json.Unmarshal([]byte(tr.Status.Annotations[crds.StatusCaches]), &t.Caches) // most runs have none
+	t.hasRunWarnings = tr.Status.Annotations[crds.StatusWarnings] != ""
 	t.Usage = stepusage.Of(tr.Status)
 	t.begin(ready, tr)
 	for _, attempt := range attempts(tr) {

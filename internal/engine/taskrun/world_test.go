@@ -14,6 +14,7 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -63,6 +64,7 @@ type settings struct {
 	Digests       map[string]string    // the digests of image tags; the default is sha256:1, and "" makes the registry fail
 	NodeState     string               // of every node, such as "is unreachable"
 	InjectSidecar bool                 // a webhook adds the container "proxy" to each pod
+	EmptyDirLimit *resource.Quantity   // a policy gives each emptyDir this sizeLimit
 	SidecarPolicy bool                 // the admission policy that detects injected sidecars is installed
 }
 
@@ -221,6 +223,11 @@ func (w *world) respond(r *reconciletest.Request) ([]byte, error) {
 func (w *world) createPod(r *reconciletest.Request) ([]byte, error) {
 	var pod corev1.Pod
 	fixture.Check(json.Unmarshal(r.Body, &pod))
+	for _, v := range pod.Spec.Volumes {
+		if v.EmptyDir != nil && w.settings.EmptyDirLimit != nil {
+			v.EmptyDir.SizeLimit = w.settings.EmptyDirLimit
+		}
+	}
 	if w.settings.InjectSidecar {
 		if w.settings.SidecarPolicy && pod.Annotations[crds.AnnotationNoSidecars] == "true" {
 			return nil, apierrors.NewBadRequest("ValidatingAdmissionPolicy 'millrace-sidecars' with binding 'millrace-sidecars' denied request")

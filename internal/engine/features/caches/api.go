@@ -53,9 +53,8 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	if problem != nil && call.InDoubt(problem) {
 		return fmt.Errorf("find the caches: %w", problem)
 	}
-	problem = cmp.Or(problem, restoreOOM(p.Run.Status))
 	if repository == "" {
-		problem = fmt.Errorf("set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
+		problem = fmt.Errorf("no repository is set; set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
 	}
 	all := notes.Get[[]cache](p.Notes)
 	for _, c := range listed {
@@ -63,10 +62,17 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 		use.Chosen = c.Tool != ""
 		all = append(all, cache{
 			Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Untrusted: from.Untrusted, Problem: problem,
+			NoBranch: lacksBranch(from, annotations), Dropped: whyDropped(p.Run.Status, use.Name),
 		})
 	}
 	p.Notes.Put(all)
 	return nil
+}
+
+// lacksBranch tells a mistake in the annotations from a run that is meant only to restore.
+func lacksBranch(from origin.Origin, annotations map[string]string) bool {
+	branch, named := annotations[crds.AnnotationCacheBranch]
+	return from.Kind == origin.Unknown && from.Creator != origin.PAC && (branch != "" || !named && from.Creator == origin.Triggers)
 }
 
 // readRecord returns an empty record if there is none, and with an error.
@@ -94,19 +100,34 @@ func (a recordCaches) Perform(ctx context.Context, p *taskrun.Pass) (replan bool
 		}
 	}
 	if err != nil {
-		p.Warn(runwarning.CacheNotRecorded, "later tasks restore the previous state of the caches: "+err.Error())
+		p.Warn(runwarning.CacheNotRecorded, "later tasks restore the previous state of the caches: "+err.Error()+
+			"; check that the controller can write the ResolutionRequest "+buildcache.RecordName)
 	}
 	return false, nil
 }
 
-// warnOfProblems emits an Event, because a task that works without its caches succeeds, and nobody reads its status.
-type warnOfProblems struct{ Message string }
+// warnOfProblems puts warnings on the run, because a task that works without its caches succeeds.
+type warnOfProblems struct{ Messages []string }
 
 func (warnOfProblems) String() string { return "warn of the caches' problems" }
 
 func (a warnOfProblems) Perform(_ context.Context, p *taskrun.Pass) (replan bool, _ error) {
-	p.Warn(runwarning.CacheFailed, a.Message)
+	for _, message := range a.Messages {
+		p.Warn(runwarning.CacheFailed, message)
+	}
 	return false, nil
+}
+
+// checkCreatedPod lets overrideForPod replace a new pod at once, instead of at the pod's next event.
+type checkCreatedPod struct{}
+
+func (checkCreatedPod) String() string { return "check the storage limits of the created pod" }
+
+func (checkCreatedPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ error) {
+	if p.Pod == nil || len(cachesToDrop(p.Pod)) == 0 {
+		return false, nil
+	}
+	return true, p.RereadPod(ctx) // the deletion needs the version that is marked as ready
 }
 
 func writeRecord(ctx context.Context, p *taskrun.Pass, saved []buildcache.Entry) error {

@@ -5,11 +5,13 @@ package caches
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
@@ -28,7 +30,7 @@ import (
 // scan returns what the container that saves caches needs to look for secrets in them. Both may be nil.
 func TaskRuns(count func(reports string), scan func(*pod.Draft) pod.StepAddition) taskrun.Feature {
 	return taskrun.Feature{
-		Plan: planner.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime},
+		Plan: planner.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime, Revise: reviseCreation},
 		Pod:  pod.Feature{Add: func(d *pod.Draft) pod.Addition { return addToPod(d, scan) }},
 
 		ObservePodInputs: observe, Rejected: dropCaches,
@@ -48,6 +50,8 @@ type cache struct {
 	Params    []string // those in its name and directory
 	EveryTask bool     // the annotation gives it to all tasks of a pipeline
 	Untrusted string   // why the run may not save, if Use.ReadOnly is set
+	NoBranch  bool     // the run may not save only because its creator has failed to name a branch
+	Dropped   string   // why an earlier pod of the run has shown that the cache must not be used
 	Problem   error    // why the task cannot use the cache
 }
 
@@ -64,13 +68,13 @@ func recordOrigin(pl *planner.Planner, next *crds.TaskRunStatus) (planner.Plan, 
 	return planner.Plan{}, false
 }
 
-// overrideForPod replaces a pod whose restore ran out of memory, and waits for a complete pod to save its caches.
+// overrideForPod replaces a pod that cannot use its caches, and waits for a complete pod to save its caches.
 func overrideForPod(pl *planner.Planner) (planner.Plan, bool) {
 	if pl.State != planner.HasPod || pl.Pod.DeletionTimestamp != nil || !status.HasContainer(pl.Pod, layout.SaveContainer) {
 		return planner.Plan{}, false
 	}
-	if withoutCaches, ok := withRestoreOOM(pl.Run.Status, pl.Pod); ok && !status.PodStarted(pl.Pod) && !status.StepsStarted(pl.Run.Status.Steps) {
-		p := pl.PatchStatus("the pod cannot restore its caches", withoutCaches)
+	if dropped := cachesToDrop(pl.Pod); len(dropped) > 0 && !status.PodStarted(pl.Pod) && !status.StepsStarted(pl.Run.Status.Steps) {
+		p := pl.PatchStatus("the pod cannot restore its caches", withDropped(pl.Run.Status, dropped))
 		p.Actions, p.Requeue = append(p.Actions, planner.DeleteIfUnchanged(pl.Pod)), time.Second
 		return p, true
 	}
@@ -100,9 +104,27 @@ func report(pl *planner.Planner, out *planner.Outcome) {
 	if len(saved) > 0 && (out.Condition.Status == corev1.ConditionTrue || status.PodFailed(pl.Pod)) {
 		out.Actions = append(out.Actions, recordCaches{saved})
 	}
-	if problems := transferProblems(pl.Pod); len(problems) > 0 {
-		out.Actions = append(out.Actions, warnOfProblems{strings.Join(problems, "\n")})
+	if problems := problemsOf(parseReports(out.Status.Annotations[crds.StatusCaches])); len(problems) > 0 {
+		out.Actions = append(out.Actions, warnOfProblems{problems})
 	}
+}
+
+// reviseCreation checks the pod that the API server returns, before a node starts it. It also keeps the warnings from making the pod too large.
+func reviseCreation(pl *planner.Planner, p planner.Plan) planner.Plan {
+	if pl.Built == nil {
+		return p
+	}
+	const spare = 2 << 10 // for annotations that are added later
+	annotations := pl.Built.Pod.Annotations
+	if warnings := annotations[crds.AnnotationCacheWarnings]; warnings != "" &&
+		apivalidation.ValidateAnnotationsSize(collect.Merged(annotations, map[string]string{"": strings.Repeat(" ", spare)})) != nil {
+		delete(annotations, crds.AnnotationCacheWarnings)
+		p.Actions = slices.Insert(p.Actions, 0, planner.Action(warnOfProblems{problemsOf(parseReports(warnings))}))
+	}
+	if pl.Waiting == nil && status.HasContainer(pl.Built.Pod, layout.SaveContainer) { // for a waiting pod, prestart replaces the plan's last actions
+		p.Actions = append(p.Actions, checkCreatedPod{})
+	}
+	return p
 }
 
 // dropCaches makes the next plan try a pod without caches, if their containers and volumes could be why a pod was rejected.

@@ -24,7 +24,10 @@ import (
 	"millrace/internal/engine/taskrun/workspace"
 )
 
-const cachesFlag = "-caches" // the first argument of both containers
+const (
+	cachesFlag = "-caches" // the first argument of both containers
+	idPrefix   = "cache-"  // starts the names of the volumes that are added, after layout.VolumePrefix
+)
 
 // addToPod gives the steps the volumes of their caches, and adds the containers that restore and save them. A cache that
 // cannot be used is left out, with a warning in the pod's annotation crds.AnnotationCacheWarnings.
@@ -42,11 +45,14 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 	for _, c := range all {
 		dir := path.Clean(vars.Text(c.Dir))
 		err := c.Problem
+		if c.Dropped != "" {
+			err = errors.New(c.Dropped)
+		}
 		if !c.Chosen {
 			err = cmp.Or(err, checkParams(d, c), cachespec.CheckDir(dir))
 		}
 		if d.Run.Annotations[layout.AnnotationExecutionMode] == "hermetic" {
-			err = errors.New("the steps are hermetic")
+			err = errors.New("the steps are hermetic; remove the cache from this task")
 		}
 		if err == nil && c.EveryTask && p.inRegistryWorkspace(dir) {
 			// A task that ignores the directory would pass on its old files, which conflict with a parallel task's new ones.
@@ -57,11 +63,13 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 		}
 		switch {
 		case err != nil:
-			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not used: " + err.Error()})
-		case c.ReadOnly:
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not used: " + err.Error(), Dropped: c.Dropped})
+		case c.ReadOnly && c.NoBranch:
 			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: " + c.Untrusted})
+		case c.ReadOnly:
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Note: "not saved: " + c.Untrusted})
 		case p.uses[len(p.uses)-1].ReadOnly:
-			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: a Secret is mounted in " + dir})
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: a Secret is mounted in " + dir + "; cache another directory"})
 		}
 	}
 	if len(warnings) > 0 {
@@ -161,9 +169,13 @@ func (p *placer) place(use buildcache.Use, dir string) error {
 		}
 	}
 	if len(p.uses) == cachespec.MaxCaches {
-		return fmt.Errorf("a task can have %d caches", cachespec.MaxCaches)
+		return fmt.Errorf("a task can have %d caches; remove one, or start its line with the tasks that need it", cachespec.MaxCaches)
 	}
-	id := "cache-" + strconv.Itoa(len(p.uses))
+	const helpers = 3 // the two containers of the caches, and the one that installs the entrypoint
+	if len(p.uses) >= cachespec.MaxRecorded(len(p.Steps)+len(p.Sidecars)+helpers) {
+		return errors.New("the pod has too many containers to report another cache; use fewer steps or caches")
+	}
+	id := idPrefix + strconv.Itoa(len(p.uses))
 	mount, hasSecret := p.mountsAround(dir)
 	if mount.Name == "" {
 		mount = corev1.VolumeMount{Name: layout.VolumePrefix + id, MountPath: dir}
@@ -176,7 +188,7 @@ func (p *placer) place(use buildcache.Use, dir string) error {
 	use.Path = cmp.Or(strings.TrimPrefix(strings.TrimPrefix(dir, mount.MountPath), "/"), ".")
 	switch volume := p.Volume(mount.Name); {
 	case mount.ReadOnly, mount.SubPathExpr != "", pod.IsAlwaysReadOnly(mount.Name, p.Volumes):
-		return fmt.Errorf("the volume at %s is read-only or has a subPathExpr", mount.MountPath)
+		return fmt.Errorf("the volume at %s is read-only or has a subPathExpr; cache another directory", mount.MountPath)
 	case use.Path == "." && volume.EmptyDir == nil:
 		return fmt.Errorf("%s is a whole volume; bind it to an emptyDir, or name a directory beside the files of an earlier task", dir)
 	}

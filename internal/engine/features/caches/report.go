@@ -3,9 +3,9 @@ package caches
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -73,7 +73,11 @@ func evictedForStorage(pod *corev1.Pod) bool {
 
 // blameCache returns the entry that keeps a cache from failing later tasks too, if it may have filled a volume of the failed pod.
 func blameCache(pod *corev1.Pod, use buildcache.Use, r *cachespec.Report, now time.Time) []buildcache.Entry {
-	r.Full = r.Percent > 0 && (r.Full || evictedForStorage(pod) && use.Limit > 0 && !use.Shared)
+	limit := storageLimit(pod, usesOf(pod), use)
+	if !use.Shared && isUnexpected(limit, use) { // the restore did not know this limit
+		r.Percent = max(r.Percent, int(100*use.Found(*r).Size/limit))
+	}
+	r.Full = r.Percent > 0 && (r.Full || evictedForStorage(pod) && (use.Limit > 0 || limit > 0) && !use.Shared)
 	switch {
 	case r.Full:
 		r.Warn(fmt.Sprintf("the volume ran out of space, and the restored files took %d%% of it; raise the limit, and run millrace cache clear %s",
@@ -99,10 +103,11 @@ func withCaches(run *crds.TaskRun, next crds.TaskRunStatus, pod *corev1.Pod, now
 		r := &reports[i]
 		if r.Digest != "" && slices.ContainsFunc(next.Steps, func(s crds.StepState) bool { return crds.StepFailed(s.Terminated) }) { // also with onError
 			r.Digest = ""
-			r.Warn("not saved: a step failed")
+			r.Warn("not saved: a step failed; make it succeed, or move it to a task without the cache")
 		} else if r.Digest != "" && !status.PodFailed(pod) {
 			saved = append(saved, use.Saved(*r, task, seconds, now))
 		}
+		r.Warn(ignoredByStep(pod, use.Name))
 		if !r.Hit {
 			continue
 		}
@@ -113,52 +118,82 @@ func withCaches(run *crds.TaskRun, next crds.TaskRunStatus, pod *corev1.Pod, now
 		base := use.Found(*r)
 		r.From = base.Scope.String()
 		if base.ColdTask == task && r.Seconds > max(0, base.ColdSeconds-seconds)+precision {
-			r.Warn(fmt.Sprintf("it costs more than it saves: the steps took %.0fs, and %.0fs when it was empty", seconds, base.ColdSeconds))
+			r.Note = fmt.Sprintf("it costs more than it saves: the steps took %.0fs, and %.0fs when it was empty", seconds, base.ColdSeconds)
 		}
 	}
-	var warnings []cachespec.Report
-	_ = json.Unmarshal([]byte(pod.Annotations[crds.AnnotationCacheWarnings]), &warnings) // most pods have none
-	for _, w := range warnings {
+	for _, w := range parseReports(pod.Annotations[crds.AnnotationCacheWarnings]) {
 		if i := slices.IndexFunc(reports, func(r cachespec.Report) bool { return r.Name == w.Name }); i >= 0 {
 			reports[i].Warn(w.Warning)
+			reports[i].Note = cmp.Or(w.Note, reports[i].Note)
 		} else {
 			reports = append(reports, w)
 		}
 	}
+	return withReports(next, reports), saved
+}
+
+// ignoredByStep returns a warning if a step has kept its tool's own directory instead of the cache, or else "".
+func ignoredByStep(pod *corev1.Pod, cache string) string {
+	for _, s := range pod.Status.ContainerStatuses {
+		if s.State.Terminated == nil || !layout.IsStep(s.Name) {
+			continue
+		}
+		for word := range strings.FieldsSeq(status.InternalEntry(s.State.Terminated.Message, "UnusedCaches")) {
+			if name, variable, _ := strings.Cut(word, "="); name == cache {
+				return fmt.Sprintf("not used by %s: %.40s names a directory that is in a workspace or has files; remove that variable", s.Name, variable)
+			}
+		}
+	}
+	return ""
+}
+
+// withReports replaces the reports in a status, unless there are none.
+func withReports(next crds.TaskRunStatus, reports []cachespec.Report) crds.TaskRunStatus {
 	if raw, err := json.Marshal(reports); err == nil && len(reports) > 0 {
 		next.Annotations = collect.Merged(next.Annotations, map[string]string{crds.StatusCaches: string(raw)})
 	}
-	return next, saved
+	return next
+}
+
+func parseReports(annotation string) (reports []cachespec.Report) {
+	_ = json.Unmarshal([]byte(annotation), &reports) // most runs and pods have none
+	return reports
 }
 
 // cacheReports returns one report for each use: that of the save, or else that of the restore.
 func cacheReports(pod *corev1.Pod, uses []buildcache.Use) []cachespec.Report {
-	read := func(container string) (reports []cachespec.Report) {
-		s := status.ContainerStatus(pod, container)
-		if t := s.State.Terminated; t == nil || t.ExitCode != 0 || json.Unmarshal([]byte(t.Message), &reports) != nil || len(reports) != len(uses) {
-			return nil
+	read := func(container string) []cachespec.Report {
+		if t := status.ContainerStatus(pod, container).State.Terminated; t != nil && t.ExitCode == 0 {
+			return cachespec.DecodeReports(t.Message, len(uses), seeLog(container))
 		}
-		return reports
-	}
-	if reports := read(layout.SaveContainer); reports != nil {
-		return reports
+		return nil
 	}
 	reports := make([]cachespec.Report, len(uses))
 	copy(reports, read(layout.RestoreContainer))
+	fromSave := copy(reports, read(layout.SaveContainer))
 	for i, use := range uses {
 		reports[i].Name = use.Name
-		if !status.PodFailed(pod) {
-			reports[i].Warn(fmt.Sprintf("not saved: see the log of the container %q", layout.SaveContainer))
+		if i >= fromSave && !status.PodFailed(pod) {
+			reports[i].Warn("not saved: " + seeLog(layout.SaveContainer))
 		}
 	}
 	return reports
 }
 
-// transferProblems returns the warnings of the pod's own containers, for example about a registry that is down or rejects the login.
-func transferProblems(pod *corev1.Pod) (problems []string) {
-	for _, r := range cacheReports(pod, usesOf(pod)) {
-		if r.Warning != "" {
-			problems = append(problems, fmt.Sprintf("cache %q: %s", r.Name, r.Warning))
+func seeLog(container string) string {
+	return fmt.Sprintf("see the log of the container %q", container)
+}
+
+// problemsOf returns the run's warnings. Caches with the same problem share one.
+func problemsOf(reports []cachespec.Report) (problems []string) {
+	names := map[string][]string{}
+	for _, r := range reports {
+		names[r.Warning] = append(names[r.Warning], strconv.Quote(r.Name))
+	}
+	for _, r := range reports {
+		if all := names[r.Warning]; r.Warning != "" && len(all) > 0 {
+			problems = append(problems, "cache "+strings.Join(all, ", ")+": "+r.Warning)
+			delete(names, r.Warning)
 		}
 	}
 	return problems
@@ -185,35 +220,4 @@ func restoreTimeSince(pod *corev1.Pod, start, now time.Time) time.Duration {
 		return 0
 	}
 	return max(0, min(to.Sub(from), to.Sub(start)))
-}
-
-const restoreOOMText = "the container " + layout.RestoreContainer + " ran out of memory; " +
-	"raise its limit in default-container-resource-requirements or the LimitRange"
-
-// withRestoreOOM notes in the status that the run's next pods must do without caches. It reports false unless the restore ran out of
-// memory, and has left no files that another pod would find.
-func withRestoreOOM(next crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunStatus, bool) {
-	restore := status.ContainerStatus(pod, layout.RestoreContainer)
-	if t := restore.State.Terminated; t == nil || t.Reason != status.ReasonOOMKilled || t.ExitCode == 0 {
-		return next, false
-	}
-	uses := usesOf(pod)
-	reports := make([]cachespec.Report, len(uses))
-	for i, use := range uses {
-		reports[i] = cachespec.Report{Name: use.Name, Warning: "not used: " + restoreOOMText}
-	}
-	raw, err := json.Marshal(reports)
-	if err != nil || len(uses) == 0 || slices.ContainsFunc(uses, func(use buildcache.Use) bool { return use.Shared }) {
-		return next, false
-	}
-	next.Annotations = collect.Merged(next.Annotations, map[string]string{crds.StatusCaches: string(raw)})
-	return next, true
-}
-
-// restoreOOM returns an error if withRestoreOOM has changed the status.
-func restoreOOM(next crds.TaskRunStatus) error {
-	if strings.Contains(next.Annotations[crds.StatusCaches], restoreOOMText) {
-		return errors.New(restoreOOMText)
-	}
-	return nil
 }
