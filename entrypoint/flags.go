@@ -30,6 +30,7 @@ type stepRunner struct {
 	resultsDir            string
 	resultNames           []string          // names of files in resultsDir
 	stepResultNames       []string          // names of files in metadataDir/results
+	optionalResultNames   []string          // step results that the termination message may leave out
 	workspaceDirs         []string          // directories that a result may link into
 	inheritedResultValues map[string]string // task results that earlier steps reported
 	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
@@ -99,6 +100,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&s.resultNames))
 	f.Func("step_results", "comma-separated `names` of the step's results", commaListFlag(&s.stepResultNames))
+	f.Func("optional_results", "comma-separated `names` of the step's results that are reported only if they fit", commaListFlag(&s.optionalResultNames))
 	f.StringVar(&onError, "on_error", "stopAndFail", "what to do if the command fails: continue, continueAndFail or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
 	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "the kubelet's size limit for the termination message, in `bytes`")

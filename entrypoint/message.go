@@ -81,6 +81,7 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 		logf("warning: %s was %s %s this step, so your version may not have been tested", r.Path, r.State, r.When)
 	}
 	all = s.withOptionalEntry(s.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
+	all = s.withOptionalEntry(all, "UnusedCaches", strings.Join(exit.unusedCaches, " "))
 	return errors.Join(s.writeEntries(all, exit.hasSecrets), s.saveReportedResults(all))
 }
 
@@ -136,10 +137,20 @@ func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEn
 		return nil, err
 	}
 	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, statusEntries))
-	if len(s.encodeMessage(all)) > max(s.maxMessageBytes, s.maxOverflowBytes) {
-		return nil, s.tooLargeError(all)
+	for len(s.encodeMessage(all)) > max(s.maxMessageBytes, s.maxOverflowBytes) {
+		optional := slices.DeleteFunc(slices.Clone(all), func(e messageEntry) bool { return !s.isOptionalResult(e.Type, e.Key) })
+		if len(optional) == 0 {
+			return nil, s.tooLargeError(all)
+		}
+		largest := slices.MaxFunc(optional, func(a, b messageEntry) int { return len(a.Value) - len(b.Value) })
+		all = slices.DeleteFunc(all, func(e messageEntry) bool { return e == largest })
 	}
 	return all, nil
+}
+
+// isOptionalResult reports whether only later steps need a result. They read its file, so the message may leave it out.
+func (s stepRunner) isOptionalResult(kind entryType, name string) bool {
+	return kind == stepResultEntry && slices.Contains(s.optionalResultNames, name)
 }
 
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.

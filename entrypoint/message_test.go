@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -78,5 +79,36 @@ func TestDedupEntriesKeepsLastValue(t *testing.T) {
 	want := []messageEntry{{"b", "2", taskResultEntry}, {"a", "3", stepResultEntry}, {"a", "4", taskResultEntry}}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestStepResultThatIsOnlyPassedOnNeedNotFit(t *testing.T) {
+	for name, c := range map[string]struct {
+		limit, size int
+		optional    []string
+		want        string // the keys of the message; empty if it is too large
+	}{
+		"four steps":            {12 << 10 / 5, 3000, []string{"small", "token"}, "task small"},
+		"ten steps":             {12 << 10 / 11, 1200, []string{"small", "token"}, "task small"},
+		"it fits":               {4096, 1200, []string{"small", "token"}, "task small token"},
+		"larger than an object": {4096, maxKubernetesObjectBytes + 1, []string{"token"}, "task small"},
+		"a task result":         {12 << 10 / 11, 1200, []string{"small"}, ""},
+	} {
+		s := stepRunner{
+			maxMessageBytes: c.limit, resultsDir: t.TempDir(), metadataDir: t.TempDir(),
+			resultNames: []string{"task"}, stepResultNames: []string{"small", "token"}, optionalResultNames: c.optional,
+		}
+		must(t, os.Mkdir(s.metadataDir+"/results", 0o755))
+		for file, size := range map[string]int{s.resultsDir + "/task": 1, s.metadataDir + "/results/small": 1, s.metadataDir + "/results/token": c.size} {
+			must(t, os.WriteFile(file, []byte(strings.Repeat("x", size)), 0o644))
+		}
+		entries, err := s.withResultEntries(nil)
+		keys := make([]string, len(entries))
+		for i, e := range entries {
+			keys[i] = e.Key
+		}
+		if got := strings.Join(keys, " "); got != c.want || (err != nil) != (c.want == "") {
+			t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
+		}
 	}
 }

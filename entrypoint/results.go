@@ -133,7 +133,7 @@ func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed 
 	inherited = inherited && file.kind.isTaskLevel()
 	content, size, err := s.readResultFile(file.path, file.symlinkCheckDepth)
 	switch {
-	case errors.Is(err, fs.ErrNotExist), inherited && errors.Is(err, fs.ErrPermission):
+	case errors.Is(err, fs.ErrNotExist), inherited && errors.Is(err, fs.ErrPermission), errors.Is(err, errTooLarge) && s.isOptionalResult(file.kind, file.name):
 		return "", false, nil
 	case errors.Is(err, errTooLarge):
 		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: []string{describeResultSize(file.name, size)}}

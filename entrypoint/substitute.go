@@ -193,7 +193,7 @@ func (sub *resultSubstituter) resolveRef(ref string) (string, error) {
 	}
 	var object map[string]string
 	if len(raw) > 0 && json.Unmarshal(raw, &object) != nil {
-		return "", fmt.Errorf("result %s is not a JSON object of strings", ref)
+		return "", fmt.Errorf("result %s is not a JSON object of strings; put numbers and booleans in quotes", ref)
 	}
 	return object[key], nil
 }
@@ -210,7 +210,7 @@ func unquote(raw []byte) string {
 func parseArray(ref string, raw []byte) ([]string, error) {
 	var array []string
 	if len(raw) > 0 && json.Unmarshal(raw, &array) != nil {
-		return nil, fmt.Errorf("result %s is not a JSON array of strings", ref)
+		return nil, fmt.Errorf("result %s is not a JSON array of strings; put numbers and booleans in quotes", ref)
 	}
 	return array, nil
 }

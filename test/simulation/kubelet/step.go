@@ -101,6 +101,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f.StringVar(&wait, "wait_file", "", "")
 	f.StringVar(&results, "results", "", "")
 	f.StringVar(&own, "step_results", "", "")
+	f.String("optional_results", "", "")
 	f.StringVar(&s.onError, "on_error", "stopAndFail", "")
 	f.DurationVar(&s.timeout, "timeout", 0, "")
 	f.IntVar(&s.maxBytes, "max_message", 4096, "")

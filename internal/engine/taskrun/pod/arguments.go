@@ -53,6 +53,9 @@ func (b podBuilder) entrypointArgs(step mergedStep, i, maxMessageSize int) []str
 	} else if b.Config.CompressMessages {
 		args = append(args, "-compress")
 	}
+	if names := passedOnResultNames(b.Spec, step.Step, i); len(names) > 0 && !b.needsResultsSidecar() {
+		args = append(args, "-optional_results", strings.Join(names, ","))
+	}
 	if step.OnError != "" {
 		args = append(args, "-on_error", string(step.OnError))
 	}
@@ -114,6 +117,11 @@ func stepResultNames(step crds.Step) []string {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// passedOnResultNames returns the results of step i that only later steps can use.
+func passedOnResultNames(spec *crds.TaskSpec, step crds.Step, i int) []string {
+	return slices.DeleteFunc(stepResultNames(step), func(name string) bool { return layout.SuppliesTaskResult(spec, layout.StepContainer(step, i), name) })
 }
 
 // scriptFlags returns the flags that pass a script to the entrypoint in chunks. A reference that

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,29 +56,32 @@ var entryKeyPattern = regexp.MustCompile(`\{"key":"([^"]+)"`)
 
 // possiblyTruncatedResults returns the names of the results that a truncated message may have lost:
 // those that it mentions, and those that no other step reported. If there are none, as can happen
-// with a compressed message, it returns all results of the task.
+// with a compressed message, it returns all results of the task. A step result counts only if it supplies a task result.
 func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container string, raw rawResults) []string {
 	mentioned := map[string]bool{}
 	for _, match := range entryKeyPattern.FindAllStringSubmatch(message, -1) {
 		mentioned[match[1]] = true
 	}
+	step := findStep(spec, container)
+	// Task results precede step results, so a message that mentions a step result has mentioned all its task results.
+	mentionsAll := slices.ContainsFunc(step.Results, func(r crds.StepResult) bool { return mentioned[r.Name] })
 	var names, others []string
-	if strings.Contains(message, layout.ArtifactsFile) {
+	if written, _ := json.Marshal(step); strings.Contains(message+string(written), layout.ArtifactsFile) { //nolint:errchkjson // it was decoded from JSON
 		names = append(names, layout.ArtifactsFile)
 	}
 	for _, result := range spec.Results {
-		if _, reported := raw.taskResultValues[result.Name]; result.Value == nil && (!reported || mentioned[result.Name]) {
+		if _, reported := raw.taskResultValues[result.Name]; result.Value == nil && (!reported && !mentionsAll || mentioned[result.Name]) {
 			names = append(names, result.Name)
 		} else {
 			others = append(others, result.Name)
 		}
 	}
-	for _, result := range findStep(spec, container).Results {
-		if !slices.Contains(names, result.Name) {
+	for _, result := range step.Results {
+		if !slices.Contains(names, result.Name) && layout.SuppliesTaskResult(spec, container, result.Name) {
 			names = append(names, result.Name)
 		}
 	}
-	if len(names) == 0 {
+	if len(names) == 0 && !mentionsAll {
 		return others
 	}
 	return names

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -32,7 +31,7 @@ func parseTaskResults(spec *crds.TaskSpec, raw rawResults) parsedTaskResults {
 	for _, declared := range spec.Results {
 		value, ok := raw.taskResultValues[declared.Name]
 		result := reportedResult{declaration: declared, value: value, stepIndex: raw.firstReportingStep[declared.Name]}
-		if from, fromStep := sourceStepResult(spec, declared); fromStep {
+		if from, fromStep := layout.SourceStepResult(spec, declared); fromStep {
 			value, ok = raw.stepResultValues[from.Container][from.Name]
 			result.value = unquoteUntypedResult(spec, from, value)
 			result.stepIndex, result.stepResultName = slices.Index(raw.stepContainers, from.Container), from.Name
@@ -41,7 +40,12 @@ func parseTaskResults(spec *crds.TaskSpec, raw rawResults) parsedTaskResults {
 			written[declared.Name] = result
 		}
 	}
-	t := parsedTaskResults{missingKeys: map[string][]string{}, oversizedResults: raw.oversizedResults, validationErrors: slices.Clone(raw.readErrors)}
+	t := parsedTaskResults{missingKeys: map[string][]string{}, validationErrors: slices.Clone(raw.readErrors)}
+	for _, large := range raw.oversizedResults {
+		if large.container == "" || large.name == layout.ArtifactsFile || layout.SuppliesTaskResult(spec, large.container, large.name) {
+			t.oversizedResults = append(t.oversizedResults, fmt.Sprintf("%q has %d bytes", large.name, large.size))
+		}
+	}
 	for _, result := range slices.SortedFunc(maps.Values(written), compareResults) {
 		t.addResult(result.declaration, result.value)
 	}
@@ -78,7 +82,8 @@ func (t *parsedTaskResults) addResult(declared crds.TaskResult, text string) {
 	value := parseResultValue(want, text)
 	if value.Type != want {
 		t.validationErrors = append(t.validationErrors,
-			fmt.Sprintf("%q: task result is expected to be %q type but was initialized to a different type %q", declared.Name, want, value.Type))
+			fmt.Sprintf("%q: task result is expected to be %q type but was initialized to a different type %q", declared.Name, want, value.Type)+
+				nonStringAdvice(want, text))
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(declared.Properties)) {
@@ -133,19 +138,10 @@ func parseResultValue(want crds.ParamType, text string) crds.ParamValue {
 	return value
 }
 
-var stepResultValuePattern = regexp.MustCompile(`^\$\((steps\.[^.]+\.results\..+)\)$`)
-
-// sourceStepResult returns the step result that supplies a task result's value, if there is one.
-func sourceStepResult(spec *crds.TaskSpec, result crds.TaskResult) (from layout.StepResult, ok bool) {
-	if result.Value == nil {
-		return layout.StepResult{}, false
-	}
-	match := stepResultValuePattern.FindStringSubmatch(result.Value.StringVal)
-	if match == nil {
-		return layout.StepResult{}, false
-	}
-	from, ok = layout.FindStepResult(spec.Steps, match[1])
-	return from, ok && (from.Selector == "" || from.Selector == "[*]")
+// An oversizedResult exceeds the limit of the results sidecar.
+type oversizedResult struct {
+	container, name string // a task result has no container
+	size            int64
 }
 
 // rawResults holds the results that steps wrote, before they are checked against declarations.
@@ -154,7 +150,7 @@ type rawResults struct {
 
 	taskResultValues map[string]string
 	stepResultValues map[string]map[string]string // step result values, by container name and then by result name
-	oversizedResults []string                     // descriptions of the results that exceed the size limit
+	oversizedResults []oversizedResult
 
 	stepContainers     []string       // step container names, in order
 	firstReportingStep map[string]int // maps a task result's name to the index of the first step that reported it
@@ -202,7 +198,7 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		case line.Error != "":
 			raw.readErrors = append(raw.readErrors, fmt.Sprintf("%q cannot be read: %s", line.Name, line.Error))
 		case line.Size > 0:
-			raw.oversizedResults = append(raw.oversizedResults, fmt.Sprintf("%q has %d bytes", line.Name, line.Size))
+			raw.oversizedResults = append(raw.oversizedResults, oversizedResult{line.Step, line.Name, line.Size})
 		case line.Step == "":
 			raw.taskResultValues[line.Name] += line.Value // append, because a long value is split across several log lines
 		default:

@@ -83,3 +83,44 @@ func TestJSONLikeResultsAreParsedByDeclaredType(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyALostTaskResultFailsTheRun(t *testing.T) {
+	spec := fixture.TaskRun(t, `
+taskSpec:
+  results: [{name: own}, {name: copy, value: $(steps.b.results.token)}]
+  steps: [{name: a, image: x, script: x, results: [{name: token}]}, {name: b, image: x, script: x, results: [{name: token}]}]`).Spec.TaskSpec
+	const cut = `{"key":"token","value":"xx`
+	for _, c := range []struct{ container, message, want string }{
+		{"step-a", "[" + cut, ""}, {"step-b", "[" + cut, "token"},
+		{"step-a", `[{"key":"own","value":"1","type":1},` + cut, "own"}, {"step-a", "tknz:AA", "own"},
+	} {
+		if got := strings.Join(possiblyTruncatedResults(c.message, spec, c.container, rawResults{}), " "); got != c.want {
+			t.Errorf("%s with the message %s: lost %q, want %q", c.container, c.message, got, c.want)
+		}
+	}
+	for container, fails := range map[string]bool{"step-a": false, "step-b": true} {
+		raw := readResults(&corev1.Pod{}, []byte(`{"step":"`+container+`","name":"token","size":9000}`))
+		if failed := parseTaskResults(spec, raw).asFailure("4096"); (failed != nil) != fails {
+			t.Errorf("a large result of %s in the sidecar's log: got the failure %v", container, failed)
+		}
+	}
+}
+
+func TestResultWithANumberIsToldToQuoteIt(t *testing.T) {
+	for _, c := range []struct {
+		kind       crds.ParamType
+		text, want string
+	}{
+		{crds.ParamTypeArray, `[1,2,3]`, `the elements of an array must be strings, but element 0 is the number 1; put it in quotes: "1"`},
+		{crds.ParamTypeObject, `{"state":"ok","count":0}`, `the values of an object must be strings, but "count" is the number 0; put it in quotes: "0"`},
+		{crds.ParamTypeArray, `["a", true]`, `element 1 is the boolean true; put it in quotes: "true"`},
+		{crds.ParamTypeArray, `[[]]`, `element 0 is an array; encode it as a string`},
+		{crds.ParamTypeArray, `[1,`, `different type "string"`},
+	} {
+		var parsed parsedTaskResults
+		parsed.addResult(crds.TaskResult{Name: "r", Type: c.kind}, c.text)
+		if got := parsed.asFailure(""); got.Reason != crds.TaskRunReasonFailedValidation || !strings.HasSuffix(got.Message, c.want) {
+			t.Errorf("%s: got %v, want a message that ends with %s", c.text, got, c.want)
+		}
+	}
+}
