@@ -10,7 +10,6 @@ import (
 	"strings"
 	"syscall"
 	"time"
-	"unsafe"
 )
 
 // sampleInterval is short enough to see memory that a step holds for a tenth of a second.
@@ -20,6 +19,8 @@ const sampleInterval = 40 * time.Millisecond
 type cgroup struct {
 	v2                   bool
 	memory, cpu, cpuacct string // directories
+	// unmountable is true if the step may unmount the cgroup, which an open file would prevent.
+	unmountable bool
 }
 
 // findCgroup returns the cgroup that membership, the content of /proc/self/cgroup, names below root.
@@ -66,13 +67,13 @@ func (c counters) get(key string) int64 {
 
 // A memorySampler keeps the highest figures that it has read from memory.stat.
 //
-// A sample does not allocate. A process that asks for memory in a full cgroup invokes the OOM killer, which kills that process too if the
-// command is still exiting. What the kernel allocates for the open file, and the Go runtime's own allocations, remain a small risk.
-//
-// The file is open only during a sample, because an open file would keep the step from unmounting its cgroup.
+// After the first sample it must not allocate, and so must not open a file either. A process that asks for memory in a full cgroup
+// invokes the OOM killer, which kills that process too if the command is still exiting. The Go runtime's own allocations remain a small risk.
+// Only a step that may unmount its cgroup takes that risk with each sample.
 type memorySampler struct {
 	v2   bool
-	path *byte // of memory.stat, as a C string
+	path string
+	stat *os.File // nil if each sample opens the file
 	buf  []byte
 
 	needed      int64 // includes the files in a tmpfs
@@ -80,25 +81,21 @@ type memorySampler struct {
 }
 
 func (c cgroup) newMemorySampler() (*memorySampler, error) {
-	stat := filepath.Join(c.memory, "memory.stat")
-	path, err := syscall.BytePtrFromString(stat)
-	if err == nil {
-		_, err = os.Stat(stat)
+	path := filepath.Join(c.memory, "memory.stat")
+	stat, err := os.Open(path)
+	if err == nil && c.unmountable {
+		stat, err = nil, stat.Close()
 	}
-	return &memorySampler{v2: c.v2, path: path, buf: make([]byte, 4096)}, err
+	return &memorySampler{v2: c.v2, path: path, stat: stat, buf: make([]byte, 4096)}, err
 }
 
-// read returns nothing if the step has unmounted the cgroup. It does not call syscall.Open, which would allocate a copy of the path.
+// read returns nothing after the step has unmounted the cgroup.
 func (m *memorySampler) read() counters {
-	workingDir := -100 // AT_FDCWD
-	const flags = syscall.O_RDONLY | syscall.O_CLOEXEC | syscall.O_NONBLOCK
-	fd, _, errno := syscall.Syscall(syscall.SYS_OPENAT, uintptr(workingDir), uintptr(unsafe.Pointer(m.path)), flags) //nolint:gosec // m keeps the path alive
-	if errno != 0 {
-		return nil
+	if m.stat == nil {
+		return readCounters(m.path, "")
 	}
-	n, _ := syscall.Read(int(fd), m.buf)
-	_ = syscall.Close(int(fd))
-	return m.buf[:max(0, n)]
+	n, _ := m.stat.ReadAt(m.buf, 0)
+	return m.buf[:n]
 }
 
 func (m *memorySampler) sample() {
@@ -152,6 +149,7 @@ func measureUsage(c cgroup) (stop func() string) {
 		}
 	}()
 	return func() string {
+		defer memory.stat.Close()
 		close(done)
 		<-stopped
 		if memory.sample(); memory.needed == 0 {
@@ -169,5 +167,14 @@ func (s stepRunner) startMeasuring() (stop func() string) {
 		return func() string { return "" }
 	}
 	membership, _ := os.ReadFile("/proc/self/cgroup")
-	return measureUsage(findCgroup(s.cgroupRoot, string(membership)))
+	c := findCgroup(s.cgroupRoot, string(membership))
+	c.unmountable = mayUnmount()
+	return measureUsage(c)
+}
+
+// mayUnmount reports whether any process of the container can get CAP_SYS_ADMIN, for example through sudo.
+func mayUnmount() bool {
+	const capSysAdmin = 21
+	allowed, _, _ := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_CAPBSET_READ, capSysAdmin, 0)
+	return allowed == 1
 }

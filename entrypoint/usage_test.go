@@ -66,13 +66,15 @@ func TestUsageIsReadFromTheContainersOwnCgroup(t *testing.T) {
 }
 
 // An entrypoint that allocates while its command runs out of memory can be killed too, and then cannot start the next step.
-func TestSamplingDoesNotAllocate(t *testing.T) {
+func TestSamplingNeitherAllocatesNorOpensAFile(t *testing.T) {
 	for _, v2 := range []bool{false, true} {
 		root := t.TempDir()
 		cgroupFiles(t, root, v2, 1, 0, 0, 1, 0, 0)
 		memory, err := findCgroup(root, "0::/").newMemorySampler()
 		must(t, err)
+		defer memory.stat.Close()
 		cgroupFiles(t, root, v2, 40, 8, 300, 348, 0, 0)
+		must(t, os.RemoveAll(root))
 		if allocations := testing.AllocsPerRun(100, memory.sample); allocations != 0 || memory.needed != 48<<20 || memory.reclaimable != 300<<20 {
 			t.Errorf("v2=%v: a sample allocates %v times, and finds %d needed and %d reclaimable bytes; want 0, 48 MiB and 300 MiB",
 				v2, allocations, memory.needed, memory.reclaimable)
@@ -98,7 +100,9 @@ func TestMeasuringLetsAStepUnmountItsCgroup(t *testing.T) {
 	root := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		cgroupFiles(t, root, false, 7, 0, 0, 7, 0, 0)
-		stop := measureUsage(findCgroup(root, "0::/"))
+		c := findCgroup(root, "0::/")
+		c.unmountable = true
+		stop := measureUsage(c)
 		time.Sleep(sampleInterval * 3 / 2)
 		open, _ := filepath.Glob("/proc/self/fd/*")
 		for _, fd := range open {

@@ -63,7 +63,9 @@ func (w *world) doContainer(command transcript.Command) (err error) {
 }
 
 func (w *world) doLog(command transcript.Command) error {
-	w.log = command.Input + "\n"
+	if w.log = command.Input; w.log != "" {
+		w.log += "\n"
+	}
 	return nil
 }
 

@@ -38,7 +38,9 @@ func revise(pl *planner.Planner, p planner.Plan) planner.Plan {
 	creates := len(p.Actions) - len(built.Claims) - 1 // the PVCs and the pod end the plan
 	if predicted != nil {
 		waiting, err := asWaitingPod(built, predicted.mayShareFiles)
-		p.Actions = []planner.Action{predictedPod{waiting, err}}
+		if p.Actions = []planner.Action{noPod{err}}; waiting != nil {
+			p.Actions[0] = planner.CreatePod{Pod: waiting}
+		}
 		return p
 	}
 	adopt, err := planAdoption(pl, built)
@@ -50,13 +52,10 @@ func revise(pl *planner.Planner, p planner.Plan) planner.Plan {
 	return p
 }
 
-// predictedPod is the only action of a prediction's plan. It holds the results of asWaitingPod, and is never performed.
-type predictedPod struct {
-	pod *corev1.Pod
-	err error
-}
+// noPod is the only action of the prediction for a task that gets no waiting pod. It is never performed.
+type noPod struct{ because error }
 
-func (predictedPod) String() string { return "predict the waiting pod" }
+func (noPod) String() string { return "create no waiting pod" }
 
 // adoptPod makes a waiting pod the attempt's pod and releases its steps, in one patch. UID and
 // Version are preconditions. It first checks that nothing has changed that the pod has read.

@@ -44,7 +44,7 @@ func whyIneligible(built pod.Output, waiting *corev1.Pod, mayShareFiles bool) er
 	sharesFiles := len(built.Workspaces.Registry.Workspaces)+len(claimsWithFSGroup(predicted, built.Input.Config.OpenShift)) > 0 ||
 		slices.ContainsFunc(stepsOf(predicted), shared.changedByStartOf)
 	switch {
-	case len(built.Claims) > 0:
+	case len(built.Claims) > 0 || slices.ContainsFunc(waiting.Spec.Volumes, isCreatedForPod):
 		return errOwnResources
 	case runsSidecars(predicted):
 		return IneligibleError("it has a sidecar, which would start early; start that program in a step instead")

@@ -114,9 +114,6 @@ func mayRunAsRoot(c *corev1.SecurityContext, p *corev1.PodSecurityContext) bool 
 
 // changedEarlyBy reports whether a waiting pod would create a PVC or a host path, or change a shared volume, before its adoption.
 func (shared sharedVolumes) changedEarlyBy(p *corev1.Pod) bool {
-	if slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Ephemeral != nil || createsHostPath(v.HostPath) }) {
-		return true
-	}
 	for _, c := range p.Spec.InitContainers {
 		if changes := shared.changedByStartOf(&c); changes || slices.Contains(c.Command, layout.AwaitFlag) {
 			return changes
@@ -124,6 +121,9 @@ func (shared sharedVolumes) changedEarlyBy(p *corev1.Pod) bool {
 	}
 	return slices.ContainsFunc(stepsOf(p), shared.changedByStartOf)
 }
+
+// isCreatedForPod reports whether creating the pod also creates storage that outlasts a start: a PVC, or a path on the node.
+func isCreatedForPod(v corev1.Volume) bool { return v.Ephemeral != nil || createsHostPath(v.HostPath) }
 
 // createsHostPath reports whether the node creates the path if it is missing. Without a type, the container runtime creates a directory.
 func createsHostPath(v *corev1.HostPathVolumeSource) bool {

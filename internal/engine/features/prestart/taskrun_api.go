@@ -52,19 +52,18 @@ func Pod(ctx context.Context, r *taskrun.Reconciler, run *crds.TaskRun) (*corev1
 		return nil, errEarlyResult
 	}
 	for _, action := range next.Actions {
-		predicted, ok := action.(predictedPod)
-		if !ok {
-			continue
-		} else if predicted.pod == nil {
-			return nil, predicted.err
+		switch a := action.(type) {
+		case noPod:
+			return nil, a.because
+		case planner.CreatePod:
+			if applies, err := mayApplyFSGroup(ctx, p, a.Pod); applies {
+				return nil, cmp.Or(err, error(errFSGroup))
+			}
+			if err := pinImages(ctx, p, a.Pod); err != nil {
+				return nil, err
+			}
+			return a.Pod, nil
 		}
-		if applies, err := mayApplyFSGroup(ctx, p, predicted.pod); applies {
-			return nil, cmp.Or(err, error(errFSGroup))
-		}
-		if err := pinImages(ctx, p, predicted.pod); err != nil {
-			return nil, err
-		}
-		return predicted.pod, nil
 	}
 	return nil, nil //nolint:nilnil // an ineligible task is not an error
 }
