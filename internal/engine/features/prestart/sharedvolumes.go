@@ -112,7 +112,7 @@ func mayRunAsRoot(c *corev1.SecurityContext, p *corev1.PodSecurityContext) bool 
 		c.RunAsGroup == nil && (c.Capabilities == nil || len(c.Capabilities.Drop) == 0)
 }
 
-// changedEarlyBy reports whether a waiting pod would create a PVC or a host path, or change a shared volume, before its adoption.
+// changedEarlyBy reports whether a waiting pod would change a shared volume before its adoption.
 func (shared sharedVolumes) changedEarlyBy(p *corev1.Pod) bool {
 	for _, c := range p.Spec.InitContainers {
 		if changes := shared.changedByStartOf(&c); changes || slices.Contains(c.Command, layout.AwaitFlag) {
@@ -122,7 +122,7 @@ func (shared sharedVolumes) changedEarlyBy(p *corev1.Pod) bool {
 	return slices.ContainsFunc(stepsOf(p), shared.changedByStartOf)
 }
 
-// isCreatedForPod reports whether creating the pod also creates storage that outlasts a start: a PVC, or a path on the node.
+// isCreatedForPod reports whether creating the pod also creates a PVC, or a path on the node.
 func isCreatedForPod(v corev1.Volume) bool { return v.Ephemeral != nil || createsHostPath(v.HostPath) }
 
 // createsHostPath reports whether the node creates the path if it is missing. Without a type, the container runtime creates a directory.
