@@ -29,7 +29,7 @@ crds: [internal/api/fields, internal/base/fastjson]
 internal/api/conversion: [crds]
 internal/api/defaulting: [crds]
 internal/api/expression: [test/util/cputime]
-internal/api/fields: [internal/base/editdistance]
+internal/api/fields: [crds, internal/base/editdistance]
 internal/api/graph: [crds, internal/api/reference, internal/base/jsontree]
 internal/api/reference: [crds, test/util/cputime]
 internal/api/validation: [crds, internal/api/defaulting, internal/api/expression, internal/api/fields, internal/api/graph, internal/api/reference,
@@ -79,12 +79,13 @@ internal/engine/features: [crds, internal/engine/features/caches, internal/engin
 internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect, internal/base/notes,
   internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
-  internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, reconcile/call, test/util/fixture, test/util/require]
+  internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call, test/util/fixture,
+  test/util/require]
 internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/planner, internal/engine/taskrun/status, reconcile/call]
+  internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/runwarning, reconcile/call]
 internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner]
+  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/runwarning, reconcile/call, test/util/require]
 internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/engine/pipelinerun,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/resolution, internal/engine/taskrun,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/timing,
@@ -101,9 +102,10 @@ internal/engine/features/registryworkspaces: [crds, internal/api/reference, inte
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
   internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/rerunplan, internal/engine/taskrun,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing, test/util/fixture]
-internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing, internal/runwarning,
   test/util/fixture]
+internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
+  internal/runwarning, test/util/fixture]
 internal/engine/features/restores: [crds, internal/base/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,
   internal/engine/pipelinerun/planner, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/planner]
 internal/engine/features/takeover: [crds, internal/base/collect, internal/base/notes, internal/engine/beside, internal/engine/legacy,
@@ -119,11 +121,11 @@ internal/engine/pipelinerun: [crds, fifo, indexer, internal/api/defaulting, inte
   internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/placement,
   internal/engine/rejection, internal/engine/resolution, internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/status,
-  internal/engine/timing, internal/engine/variables, reconcile, reconcile/call, test/util/golden, test/util/reconciletest, test/util/transcript,
-  test/util/verdicts, wire]
+  internal/engine/timing, internal/engine/variables, internal/runwarning, reconcile, reconcile/call, test/util/golden, test/util/reconciletest,
+  test/util/transcript, test/util/verdicts, wire]
 internal/engine/pipelinerun/check: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation,
   internal/engine/childname, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables]
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables, internal/runwarning]
 internal/engine/pipelinerun/children: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/notes, internal/base/pac,
   internal/engine/controls, internal/engine/legacy, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo,
   internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/origin]
@@ -137,7 +139,7 @@ internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/ba
   internal/engine/describe, internal/engine/frozen, internal/engine/namespacedefaults, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo,
   internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
-  internal/engine/timing, internal/engine/variables, internal/origin]
+  internal/engine/timing, internal/engine/variables, internal/origin, internal/runwarning]
 internal/engine/pipelinerun/runinfo: [crds, internal/engine/childname, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/resolution, internal/engine/timing, internal/engine/variables]
 internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/engine/describe, internal/engine/pipelinerun/dag,
@@ -153,14 +155,16 @@ internal/engine/taskrun: [crds, indexer, internal/api/defaulting, internal/api/v
   internal/base/notes, internal/engine/beside, internal/engine/coschedule, internal/engine/namespacedefaults, internal/engine/placement,
   internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait, internal/engine/runclient, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
-  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/network/imagelookup, internal/network/registry, reconcile,
-  reconcile/call, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
+  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/network/imagelookup, internal/network/registry,
+  internal/runwarning, reconcile, reconcile/call, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript,
+  test/util/verdicts]
 internal/engine/taskrun/failure: [crds]
 internal/engine/taskrun/layout: [crds, internal/engine/childname]
 internal/engine/taskrun/planner: [crds, internal/base/collect, internal/base/notes, internal/engine/controls, internal/engine/describe, internal/engine/frozen,
   internal/engine/namespacedefaults, internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/retrymemory]
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/retrymemory,
+  internal/runwarning]
 internal/engine/taskrun/pod: [crds, internal/api/defaulting, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/imageconfig,
   internal/base/kubeletvars, internal/base/mounted, internal/base/notes, internal/engine/legacy, internal/engine/resolution, internal/engine/taskrun/failure,
   internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, test/util/cputime,
@@ -169,7 +173,7 @@ internal/engine/taskrun/status: [crds, internal/base/collect, internal/base/logc
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, test/util/fixture]
 internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/api/validation,
   internal/engine/childname, internal/engine/resolution, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/workspace,
-  internal/engine/variables, test/util/cputime, test/util/fixture]
+  internal/engine/variables, internal/runwarning, test/util/cputime, test/util/fixture]
 internal/engine/taskrun/transfer: [crds, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/network/plainhttp, test/util/fixture]
 internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
 internal/engine/taskrun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
@@ -178,19 +182,19 @@ internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/r
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
   internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/timing,
-  internal/engine/variables, internal/engine/waitingpod, internal/objectstate, reconcile, reconcile/call, test/util/fixture, test/util/reconciletest, wire,
-  workqueue]
+  internal/engine/variables, internal/engine/waitingpod, internal/objectstate, internal/runwarning, reconcile, reconcile/call, test/util/fixture,
+  test/util/reconciletest, wire, workqueue]
 internal/engine/features/rerun: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/pac,
   internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
   internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/runclient,
   internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, reconcile/call]
+  internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, internal/runwarning, reconcile/call]
 internal/engine/resolution: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/velero,
   internal/base/yamlread, internal/engine/variables, internal/origin]
 internal/engine/retrywait: [crds, internal/base/collect]
-internal/engine/runclient: [crds, internal/base/collect, internal/base/secretmarks, internal/engine/beside, internal/engine/rejection,
-  internal/engine/resolution, reconcile, reconcile/call]
+internal/engine/runclient: [crds, internal/api/validation, internal/base/collect, internal/base/secretmarks, internal/engine/beside, internal/engine/rejection,
+  internal/engine/resolution, internal/runwarning, reconcile, reconcile/call]
 internal/engine/timing: []
 internal/engine/variables: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/base/jsontree, test/util/cputime]
 internal/engine/waitingpod: []
@@ -270,10 +274,10 @@ internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, t
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
 internal/cli/definitions: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/yamlread, internal/cli/git,
   internal/cli/lint, internal/cli/runspec]
-internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/cachespec, internal/base/collect,
-  internal/base/externalqueue, internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs,
-  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/origin,
-  internal/retrymemory, internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
+  internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep,
+  internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/origin, internal/retrymemory, internal/runwarning,
+  internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
@@ -284,7 +288,7 @@ internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, int
 internal/cli/git: [test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, internal/files/uploads, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
-  internal/engine/timing, internal/engine/variables, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
+  internal/engine/timing, internal/engine/variables, internal/runwarning, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/lastrun: [crds, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/describe, internal/cli/lint,
   internal/cli/runspec, internal/cli/worktree]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
@@ -320,7 +324,7 @@ internal/cli/sleep: []
 internal/cli/terminal: [internal/base/collect]
 internal/cli/upload: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec,
   internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]
-internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage]
+internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage, test/util/require]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,
   test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
 internal/cli/worktree: [crds, internal/base/collect, internal/base/utf8text, internal/cli/git, internal/cli/gitdir, internal/cli/sleep, internal/cli/terminal,
@@ -349,13 +353,13 @@ internal/controller/manager: [crds, fifo, handler, indexer, internal/api/default
 internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
   internal/controller/runs, internal/controller/settings, internal/controller/shard, internal/controller/tracing, internal/controller/webhook,
-  internal/engine/features, internal/engine/pipelinerun, internal/engine/taskrun, internal/engine/waitingpod, reconcile, reflector, test/util/golden,
-  test/util/reconciletest, test/util/require, test/util/testserver, wire, workqueue]
+  internal/engine/features, internal/engine/pipelinerun, internal/engine/taskrun, internal/engine/waitingpod, internal/runwarning, reconcile, reflector,
+  test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, wire, workqueue]
 internal/base/kubeletvars: []
 internal/base/notes: []
 internal/base/pac: []
 internal/base/buildtools: [test/util/filetest, test/util/require]
-internal/base/cachespec: [internal/base/buildtools]
+internal/base/cachespec: [internal/base/buildtools, test/util/require]
 internal/base/collect: []
 internal/base/editdistance: []
 internal/base/velero: [crds]
@@ -382,6 +386,7 @@ internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, tes
 internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
   internal/base/pac, internal/base/secretmarks, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   test/util/require]
+internal/runwarning: [crds, internal/base/collect, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
 examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
@@ -417,8 +422,8 @@ test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/cal
 test/lint: [crds, test/util/golden]
 test/operate: [crds, internal/engine/placement, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/require, test/util/testcluster]
 test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/util/testserver, transform, wire, workqueue]
-test/parity: [crds, internal/controller/webhook, test/differential, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule,
-  test/util/testcluster]
+test/parity: [crds, internal/api/validation, internal/cli/lint, internal/controller/webhook, test/differential, test/simulation/apiserver,
+  test/simulation/kubelet, test/simulation/schedule, test/util/testcluster]
 test/publish: []
 test/pullrequests: [test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
