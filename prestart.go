@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/engine/features/caches"
 	"millrace/internal/engine/features/prestart"
 	"millrace/reconcile"
 )
@@ -20,8 +21,9 @@ func (a *app) attachPrestart() {
 		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
 			return prestart.Pod(ctx, a.taskRunReconciler, run)
 		},
-		Count:     a.Metrics.Prestart(),
-		ManagedBy: a.Config.ManagedBy,
+		MayOutgrow: caches.MayOutgrow,
+		Count:      a.Metrics.Prestart(),
+		ManagedBy:  a.Config.ManagedBy,
 	}
 	if a.Config.WatchNamespace == "" { // PriorityClasses are cluster-scoped
 		parts.PriorityClasses = prestart.PriorityClasses(a.API.Core)

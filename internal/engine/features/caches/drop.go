@@ -43,6 +43,14 @@ func cachesToDrop(pod *corev1.Pod) (dropped []cachespec.Report) {
 	return dropped
 }
 
+// MayOutgrow reports whether admission has limited a pod so that cachesToDrop could replace it, now or when a cache has grown.
+func MayOutgrow(pod *corev1.Pod) bool {
+	uses := usesOf(pod)
+	return slices.ContainsFunc(uses, func(use buildcache.Use) bool {
+		return storageProblem(pod, uses, use) != "" || isUnexpected(storageLimit(pod, uses, use), use)
+	})
+}
+
 // withDropped returns a status that names these caches, and those that earlier pods have dropped.
 func withDropped(next crds.TaskRunStatus, dropped []cachespec.Report) crds.TaskRunStatus {
 	earlier := slices.DeleteFunc(parseReports(next.Annotations[crds.StatusCaches]), func(r cachespec.Report) bool {

@@ -55,6 +55,7 @@ func TestCacheThatAPolicyWouldGetEvictedIsDropped(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			created := podWithCache(t, crds.TaskRunStatus{})
 			c.policy(created)
+			require.Equal(t, MayOutgrow(created), name != "no policy")
 			next := podWithCache(t, withDropped(crds.TaskRunStatus{}, cachesToDrop(created)))
 			require.Equal(t, len(usesOf(next)) == 0, c.want != "")
 			if c.want != "" {

@@ -137,6 +137,9 @@ func withFixture(t *testing.T, test func(*harness)) {
 				pod.OwnerReferences = nil
 				return pod, nil
 			},
+			MayOutgrow: func(admitted *corev1.Pod) bool {
+				return !admitted.Spec.Containers[0].Resources.Limits.StorageEphemeral().IsZero()
+			},
 			Count: func(o waitingpod.Outcome) { r.logf("%s", o) },
 		})
 		r.apply(fifo.Updated, r.run)

@@ -26,6 +26,7 @@ const (
 		"and keep coscheduling on, or use a ReadWriteMany PVC"
 	errPriority IneligibleError = "its pod could preempt other pods, or has a scheduling gate; give its PriorityClass preemptionPolicy: Never, " +
 		"and queue the PipelineRun instead of its pods"
+	errStorageLimit IneligibleError = "a policy limits the storage for its caches; set that limit in the task or a LimitRange instead"
 )
 
 // explanation returns the warning for a task that gets no waiting pod.

@@ -50,6 +50,8 @@ type Parts struct {
 	Client                         Client
 	// Build returns the waiting pod of a TaskRun, or nil if the task cannot be prestarted; see Pod.
 	Build func(context.Context, *crds.TaskRun) (*corev1.Pod, error)
+	// MayOutgrow reports whether a policy has limited the storage for a pod's caches. Only an ordinary pod can be replaced for that. It may be nil.
+	MayOutgrow func(admitted *corev1.Pod) bool
 	// Count is called once for each Outcome of each pod.
 	Count func(waitingpod.Outcome)
 	// PriorityClasses lists the cluster's PriorityClasses. If it is nil, all pods are assumed to have a priority of at least 0.
@@ -258,6 +260,9 @@ func (m *Manager) buildPod(ctx context.Context, run *crds.PipelineRun, u Upcomin
 	}
 	if err := CheckContainers(pod, admitted); err != nil {
 		return nil, err
+	}
+	if m.parts.MayOutgrow != nil && m.parts.MayOutgrow(admitted) {
+		return nil, errStorageLimit
 	}
 	inputs, err := m.parts.Client.ReadInputs(ctx, admitted)
 	if err != nil {

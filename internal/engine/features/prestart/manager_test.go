@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"millrace/crds"
 	"millrace/fifo"
@@ -159,9 +160,11 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 
 // Guarantee 4: creating a pod is not retried after a rejection, and is tried at most five times after network errors.
 func TestPodCreateRetriesAreBounded(t *testing.T) {
+	const rejected = `create b-pod, rejected, task "b" is not prestarted, because the API server rejected its waiting pod as Forbidden; ` +
+		"check the namespace's quota and admission policies"
 	for want, err := range map[string]error{
-		"create b-pod, rejected": apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("exceeded quota")),
-		"create b-pod":           apierrors.NewAlreadyExists(corev1.Resource("pods"), "b-pod"),
+		rejected:       apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("exceeded quota")),
+		"create b-pod": apierrors.NewAlreadyExists(corev1.Resource("pods"), "b-pod"),
 		strings.Repeat("create b-pod, ", 4) + "create b-pod": io.ErrUnexpectedEOF,
 	} {
 		withFixture(t, func(r *harness) {
@@ -262,8 +265,12 @@ func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T
 				return []schedulingv1.PriorityClass{{Value: tc.lowestClass}}, nil
 			}
 			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
-			if r.sync(upcoming("b", "a")); (len(r.log) > 0) != tc.created {
-				t.Errorf("%s: got %q, want a pod: %t", name, r.log, tc.created)
+			want := `task "b" is not prestarted, because ` + string(errPriority)
+			if tc.created {
+				want = "create b-pod, created"
+			}
+			if r.sync(upcoming("b", "a")); strings.Join(r.log, ", ") != want {
+				t.Errorf("%s: got %q, want %q", name, r.log, want)
 			}
 		})
 	}
@@ -297,6 +304,17 @@ func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 			r.expect(tc.want + map[bool]string{true: unverifiableFix}[strings.HasPrefix(tc.want, rejected)])
 		})
 	}
+}
+
+func TestPodIsNotPrestartedIfAPolicyCouldGetItEvictedForItsCaches(t *testing.T) {
+	withFixture(t, func(r *harness) {
+		r.admission = []option{func(p *corev1.Pod) {
+			p.Spec.Containers[0].Resources.Limits = corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("100Mi")}
+		}}
+		r.cache(fifo.Updated, realPod("a", boundTo("n1")))
+		r.sync(upcoming("b", "a"))
+		r.expect(`task "b" is not prestarted, because ` + string(errStorageLimit))
+	})
 }
 
 const unverifiableFix = "; name images by digest, and let the task read only existing Secrets, ConfigMaps and PVCs"
