@@ -105,12 +105,15 @@ func (r referenceChecker) checkTaskRun(run *crds.TaskRunSpec, at *field.Path) {
 	if run.TaskSpec != nil {
 		r.checkSteps(run.TaskSpec.Steps, at.Child("taskSpec"))
 		checkEmbeddedParams(r.referrer, run.TaskSpec.Params, run.Params, at)
+		checkObjectKeys(r.referrer, run.TaskSpec.Params, run.Params, at)
+		r.embedded("the embedded Task", run.TaskSpec).checkStepSpecs(run.StepSpecs, at)
 	}
 	task := r.findTask(run.TaskRef, at)
 	if task == nil {
 		return
 	}
 	task.checkParams(run.Params, nil, at)
+	task.checkStepSpecs(run.StepSpecs, at)
 	if !r.hasDefaultWorkspace {
 		task.checkRequiredWorkspaces(boundWorkspaces(run.Workspaces), at)
 	}
@@ -123,6 +126,8 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRun, at *field.Path
 	if spec := run.Spec.PipelineSpec; spec != nil {
 		r.checkPipeline(spec, at.Child("pipelineSpec"))
 		checkEmbeddedParams(r.referrer, spec.Params, run.Spec.Params, at)
+		checkObjectKeys(r.referrer, spec.Params, run.Spec.Params, at)
+		r.checkEmbeddedTasks(&run.Spec, at)
 	}
 	pipeline := r.findPipeline(run.Spec.PipelineRef, at)
 	if pipeline == nil {
@@ -162,10 +167,16 @@ func (r referenceChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Path)
 	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
 		graph.Texts(t, at, func(text graph.Text) { checkResults(tasks, crds.NewString(text.Text), text.At) })
 	})
+	r.checkGuardedResults(spec, tasks, at.Child("results"))
+	eachTask(spec, nil, func(t *crds.PipelineTask, _ *field.Path) { // admission has checked only the tasks' references to these
+		if len(spec.Results) > 0 && t.TaskSpec != nil && !t.TaskSpec.IsCustom() {
+			tasks[t.Name] = r.embeddedTask(t)
+			tasks[t.Name].stringResults = nil
+		}
+	})
 	for i, result := range spec.Results {
 		checkResults(tasks, result.Value, at.Child("results").Index(i).Child("value"))
 	}
-	r.checkGuardedResults(spec, tasks, at.Child("results"))
 }
 
 // checkGuardedResults warns about a pipeline result that comes from a step with a when expression.

@@ -20,6 +20,7 @@ type signature struct {
 	results            map[string]bool   // of a Task
 	stringResults      map[string]bool   // of a Task
 	guardedResults     map[string]string // of a Task; see guardedResults
+	steps              map[string]bool   // of a Task
 	tasks              map[string]bool   // of a Pipeline
 }
 
@@ -34,6 +35,7 @@ func newSignature(o *Object) *signature {
 		for _, w := range v.Spec.Workspaces {
 			s.addWorkspace(w.Name, w.Optional)
 		}
+		s.steps = namesOf(v.Spec.Steps, func(step crds.Step) string { return step.Name })
 		s.results = namesOf(v.Spec.Results, func(r crds.TaskResult) string { return r.Name })
 		s.stringResults, s.guardedResults = map[string]bool{}, guardedResults(&v.Spec)
 		for _, r := range v.Spec.Results {

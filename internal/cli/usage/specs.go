@@ -61,7 +61,8 @@ func (a Adviser) stepSpecs(own crds.PipelineTaskRunSpec, histories []History) (l
 		case whyNot != "":
 			others = append(others, step+whyNot+".")
 		case own.ComputeResources != nil:
-			others = append(others, step+"shares the task's computeResources in taskRunSpecs. Remove those, and set this in the step:", "  "+advised.String())
+			others = append(others, step+"shares the task's computeResources in taskRunSpecs, which the advice keeps.",
+				"To size the step instead, remove those, and set this in the step:", "  "+advised.String())
 		case strings.HasPrefix(name, unnamedPrefix):
 			others = append(others, step+"has no name for taskRunSpecs to select. Set this in the step itself:", "  "+advised.String())
 		default:

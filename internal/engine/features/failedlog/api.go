@@ -26,7 +26,10 @@ func (k keeper) warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.P
 }
 
 // readTail reads the end of a container's log.
-type readTail struct{ Container string }
+type readTail struct {
+	Container    string
+	MayBeRotated bool
+}
 
 func (a readTail) String() string { return "read the log of " + a.Container }
 
@@ -40,7 +43,7 @@ func (a readTail) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ 
 		Param("container", a.Container).Param("tailLines", strconv.Itoa(maxLines)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
 	if err != nil {
 		p.Warn(runwarning.LogNotKept, "cannot read the log of "+a.Container+": "+err.Error()+"; "+useCollector)
-	} else if tail.text = lastLines(log); tail.text == "" {
+	} else if tail.text = lastLines(log); tail.text == "" && a.MayBeRotated {
 		p.Warn(runwarning.LogNotKept, "the log of "+a.Container+" is empty; if the step has printed more than 10 MiB, the kubelet has rotated the log, "+
 			"so print less, or raise the kubelet's containerLogMaxSize")
 	}

@@ -6,6 +6,7 @@ package failedlog
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -68,11 +69,19 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	}
 	switch tail := notes.Get[logTail](pl.Notes); {
 	case tail.container != container:
-		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{readTail{container}}}
+		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{readTail{container, mayBeRotated(final.Steps, container)}}}
 	case tail.text != "":
 		return withAnnotations(collect.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container}))
 	}
 	return p
+}
+
+// mayBeRotated is false for a step that failed at once. The kubelet looks for large logs only every few seconds, and a log is empty
+// only if it was rotated between the step's last output and its end.
+func mayBeRotated(steps []crds.StepState, container string) bool {
+	return !slices.ContainsFunc(steps, func(s crds.StepState) bool {
+		return s.Container == container && s.Terminated != nil && s.Terminated.FinishedAt.Sub(s.Terminated.StartedAt.Time) < 2*time.Second
+	})
 }
 
 // failedContainer returns the first step that has failed or, in a pod that must be stopped, still runs. Otherwise it returns "".

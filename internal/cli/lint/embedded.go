@@ -1,0 +1,73 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/internal/api/validation"
+	"millrace/internal/engine/variables"
+)
+
+// This file finds the mistakes in embedded specs that admission accepts, and that fail the run.
+
+// embedded treats an embedded spec like a Task that the object refers to.
+func (r referenceChecker) embedded(title string, spec *crds.TaskSpec) *use {
+	task := &use{signature: newSignature(&Object{Typed: &crds.Task{Spec: *spec}}), referrer: r.referrer, definition: r.referrer}
+	task.title = title
+	return task
+}
+
+func (r referenceChecker) embeddedTask(t *crds.PipelineTask) *use {
+	return r.embedded(fmt.Sprintf("task %q", t.Name), &t.TaskSpec.TaskSpec)
+}
+
+// checkEmbeddedTasks checks the embedded tasks of a run's embedded pipeline against the run.
+func (r referenceChecker) checkEmbeddedTasks(run *crds.PipelineRunSpec, runAt *field.Path) {
+	// A workspace of the run or the pipeline may reach a task without a binding.
+	inherited := &propagation{workspaces: boundWorkspaces(run.Workspaces)}
+	for _, w := range run.PipelineSpec.Workspaces {
+		inherited.workspaces[w.Name] = true
+	}
+	tasks, optional := map[string]*use{}, validation.OptionalTasks(run.PipelineSpec)
+	eachTask(run.PipelineSpec, runAt.Child("pipelineSpec"), func(t *crds.PipelineTask, at *field.Path) {
+		if t.TaskSpec == nil || t.TaskSpec.IsCustom() {
+			return
+		}
+		task := r.embeddedTask(t)
+		task.optional, task.propagated, tasks[t.Name] = optional[t.Name], inherited, task
+		if !r.hasDefaultWorkspace {
+			task.checkRequiredWorkspaces(namesOf(t.Workspaces, func(w crds.WorkspacePipelineTaskBinding) string { return w.Name }), at)
+		}
+	})
+	for i, spec := range run.TaskRunSpecs {
+		if task := tasks[spec.PipelineTaskName]; task != nil {
+			task.checkStepSpecs(spec.StepSpecs, runAt.Child("taskRunSpecs").Index(i))
+		}
+	}
+}
+
+// checkStepSpecs checks the stepSpecs of the run, or the item of taskRunSpecs, at a path.
+func (u *use) checkStepSpecs(specs []crds.TaskRunStepSpec, at *field.Path) {
+	for i, spec := range specs {
+		if !u.steps[spec.Name] {
+			u.failsIfRunf(ruleUnknownTask, at.Child("stepSpecs").Index(i), "%s has no step %q: correct the name, or remove this item", u.title, spec.Name)
+		}
+	}
+}
+
+// checkObjectKeys reports an object that a run passes to its embedded spec without all declared keys.
+func checkObjectKeys(o *Object, declared crds.ParamSpecs, params crds.Params, at *field.Path) {
+	objects := slices.DeleteFunc(slices.Clone(declared), func(spec crds.ParamSpec) bool { return spec.Type != crds.ParamTypeObject })
+	var s signature
+	s.addParams(objects)
+	for i, param := range params {
+		if spec, ok := s.params[param.Name]; ok && param.Value.Type == crds.ParamTypeObject {
+			if err := variables.Check(crds.ParamSpecs{spec}, params[i:i+1]); err != nil {
+				o.report(ruleParamType, Error, at.Child("params").Index(i).Child("value").String(), "the value does not fit its declaration: "+err.Error())
+			}
+		}
+	}
+}
