@@ -32,6 +32,13 @@ type Text struct {
 	Text  string
 }
 
+// ChecksIndexEarly reports whether an index beyond an array fails the run here, even if the task is skipped. That follows Tekton.
+// It is for the texts of [TextsOutsideSpec].
+func (t Text) ChecksIndexEarly(inFinally bool) bool {
+	isInclude := t.Place == Matrix && strings.Contains(t.At.String(), "matrix.include")
+	return t.Place != DisplayName && !isInclude && (t.Place != SubPath || !inFinally)
+}
+
 // Texts calls found for each string of a task that may contain variables, in a stable order. It
 // skips an embedded task's params, results and description, which are never substituted.
 func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {

@@ -89,14 +89,14 @@ func ParamsAlwaysUsed(spec *crds.TaskSpec) map[string]bool {
 	}
 	for i := range spec.Steps {
 		if len(spec.Steps[i].When) == 0 {
-			eachCommandReference(&spec.Steps[i], record)
+			EachCommandReference(&spec.Steps[i], record)
 		}
 	}
 	return used
 }
 
-// eachCommandReference calls found with each reference in the fields that specify what a step runs.
-func eachCommandReference(step *crds.Step, found func(name string)) {
+// EachCommandReference calls found with each reference in the fields that specify what a step runs.
+func EachCommandReference(step *crds.Step, found func(name string)) {
 	reference.EachOf(crds.NewArray(slices.Concat([]string{step.Image, step.Script, step.WorkingDir}, step.Command, step.Args)...), found)
 	for _, env := range step.Env {
 		reference.Each(env.Value, found)

@@ -131,7 +131,7 @@ func (c inputChecker) checkEmbeddedSteps(t *crds.PipelineTask, fldPath *field.Pa
 	isKnown := func(name string) bool { return passed[name] || own.declaresParam(name) }
 	for i := range t.TaskSpec.Steps {
 		restore := c.failsOnlyIf(len(t.TaskSpec.Steps[i].When) > 0, stepFailsIfRun)
-		eachCommandReference(&t.TaskSpec.Steps[i], func(name string) {
+		EachCommandReference(&t.TaskSpec.Steps[i], func(name string) {
 			if v, ok := reference.Of("params", name); ok && !isKnown(v.Name) && !isKnown(v.Name+v.Rest) && !c.isRejected(fldPath.Index(i)) {
 				c.warnRunWillFailf(fldPath.Index(i), field.OmitValueType{}, "$(%s): %s", truncate(name), own.unknownParamProblem(name).message)
 			}

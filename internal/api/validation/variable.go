@@ -165,7 +165,9 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 		case f.outOfRange && rules.isInGuard:
 			r.warnf(fldPath, "the step is skipped: $(%s): %s", truncate(name), f.message)
 		case f.failsRun || f.isError && rules.isStepActionParam:
+			restore := r.failsOnlyIf(rules.isStepActionParam && r.failurePhrase == "", FailsIfUsed)
 			r.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+			restore()
 		default:
 			r.warnf(fldPath, "$(%s): %s", truncate(name), f.message)
 		}

@@ -66,7 +66,8 @@ func checkObjectKeys(o *Object, declared crds.ParamSpecs, params crds.Params, at
 	for i, param := range params {
 		if spec, ok := s.params[param.Name]; ok && param.Value.Type == crds.ParamTypeObject {
 			if err := variables.Check(crds.ParamSpecs{spec}, params[i:i+1]); err != nil {
-				o.report(ruleParamType, Error, at.Child("params").Index(i).Child("value").String(), "the value does not fit its declaration: "+err.Error())
+				o.report(ruleParamType, Error, at.Child("params").Index(i).Child("value").String(),
+					fmt.Sprintf("%s$(params.%s) does not fit its declaration: %v", validation.RunWillFail, param.Name, err))
 			}
 		}
 	}

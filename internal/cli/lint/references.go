@@ -97,6 +97,7 @@ func (r referenceChecker) checkSteps(steps []crds.Step, spec *field.Path) {
 		at := spec.Child("steps").Index(i)
 		if action := r.find(crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, at.Child("ref")); action != nil {
 			action.checkParams(step.Params, nil, at)
+			action.confirmFailures(step.Params, at)
 		}
 	}
 }
@@ -106,6 +107,7 @@ func (r referenceChecker) checkTaskRun(run *crds.TaskRunSpec, at *field.Path) {
 		r.checkSteps(run.TaskSpec.Steps, at.Child("taskSpec"))
 		checkEmbeddedParams(r.referrer, run.TaskSpec.Params, run.Params, at)
 		checkObjectKeys(r.referrer, run.TaskSpec.Params, run.Params, at)
+		checkStepIndexes(r.referrer, run.TaskSpec, run.Params, at.Child("taskSpec"))
 		r.embedded("the embedded Task", run.TaskSpec).checkStepSpecs(run.StepSpecs, at)
 	}
 	task := r.findTask(run.TaskRef, at)
@@ -114,6 +116,9 @@ func (r referenceChecker) checkTaskRun(run *crds.TaskRunSpec, at *field.Path) {
 	}
 	task.checkParams(run.Params, nil, at)
 	task.checkStepSpecs(run.StepSpecs, at)
+	if definition, ok := task.definition.Typed.(*crds.Task); ok && !task.guessed {
+		checkStepIndexes(r.referrer, &definition.Spec, run.Params, at.Child("taskRef"))
+	}
 	if !r.hasDefaultWorkspace {
 		task.checkRequiredWorkspaces(boundWorkspaces(run.Workspaces), at)
 	}
@@ -128,6 +133,7 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRun, at *field.Path
 		checkEmbeddedParams(r.referrer, spec.Params, run.Spec.Params, at)
 		checkObjectKeys(r.referrer, spec.Params, run.Spec.Params, at)
 		r.checkEmbeddedTasks(&run.Spec, at)
+		checkTaskIndexes(r.referrer, spec, run.Spec.Params, at.Child("pipelineSpec"))
 	}
 	pipeline := r.findPipeline(run.Spec.PipelineRef, at)
 	if pipeline == nil {
@@ -142,6 +148,9 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRun, at *field.Path
 		}
 	}
 	pipeline.checkMatrixLimits(run.Annotations)
+	if definition, ok := pipeline.definition.Typed.(*crds.Pipeline); ok && !pipeline.guessed {
+		checkTaskIndexes(r.referrer, &definition.Spec, run.Spec.Params, at.Child("pipelineRef"))
+	}
 }
 
 func eachTask(spec *crds.PipelineSpec, at *field.Path, visit func(*crds.PipelineTask, *field.Path)) {

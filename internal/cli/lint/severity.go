@@ -23,17 +23,24 @@ func severityOfWarning(message string) Severity {
 	return Warning
 }
 
-// confirmFailures turns the warnings about the params that always fail a Task into errors. at is the pipeline task that passes params.
+// confirmFailures turns the warnings about the params that always fail a Task or StepAction into errors. at is the task or step that passes params.
 func (u *use) confirmFailures(params crds.Params, at *field.Path) {
 	problems := u.referrer.document.problems
 	isUncertain := func(p problem) bool {
 		return p.object == u.referrer && strings.HasPrefix(p.message, validation.FailsIfUsed)
 	}
-	task, ok := u.definition.Typed.(*crds.Task)
-	if !ok || u.guessed || !slices.ContainsFunc(problems, isUncertain) {
+	if u.guessed || !slices.ContainsFunc(problems, isUncertain) {
 		return
 	}
-	used, fields := validation.ParamsAlwaysUsed(&task.Spec), map[string]bool{}
+	var spec crds.TaskSpec
+	switch v := u.definition.Typed.(type) {
+	case *crds.Task:
+		spec = v.Spec
+	case *crds.StepAction:
+		a := v.Spec
+		spec.Steps = []crds.Step{{Image: a.Image, Command: a.Command, Args: a.Args, Env: a.Env, Script: a.Script, WorkingDir: a.WorkingDir}}
+	}
+	used, fields := validation.ParamsAlwaysUsed(&spec), map[string]bool{}
 	for i, param := range params {
 		fields[at.Child("params").Index(i).Child("value").String()] = used[param.Name]
 	}

@@ -83,7 +83,8 @@ func isCheckedByNew(f lint.Finding) bool {
 
 // mayFix reports whether f predicts a failure for a param or workspace that -p or -w sets.
 func (a Arguments) mayFix(f lint.Finding) bool {
-	if !strings.HasPrefix(f.Message, validation.RunWillFail) {
+	isEmbeddedWorkspace := f.Rule == lint.RuleWorkspace && strings.HasPrefix(f.Message, `task "`)
+	if !strings.HasPrefix(f.Message, validation.RunWillFail) && !isEmbeddedWorkspace {
 		return false
 	}
 	_, name, _, _ := reference.Next(f.Message)
@@ -93,7 +94,7 @@ func (a Arguments) mayFix(f lint.Finding) bool {
 	}
 	setsWorkspace := func(flag string) bool {
 		workspace, _, _ := strings.Cut(flag, "=")
-		return strings.Contains(f.Message, fmt.Sprintf("no workspace %q", workspace))
+		return strings.Contains(f.Message, fmt.Sprintf(" workspace %q", workspace))
 	}
 	return isParam && slices.ContainsFunc(a.Params, setsParam) || slices.ContainsFunc(a.Workspaces, setsWorkspace)
 }

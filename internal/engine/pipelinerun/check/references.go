@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"millrace/crds"
 	"millrace/internal/api/graph"
@@ -28,7 +27,7 @@ func (c *checker) checkParamReferences() *failure.Failure {
 			reference.Each(text.Text, func(name string) {
 				switch {
 				case !c.scope.Vars.IsStaleParam(name):
-				case c.scope.Vars.IsOutOfRange(name) && isIndexCheckedEarly(t, text):
+				case c.scope.Vars.IsOutOfRange(name) && text.ChecksIndexEarly(t.Final):
 					outOfRange = append(outOfRange, "$("+name+")")
 				case text.Place == graph.When, text.Place == graph.Ref:
 					unknown = append(unknown, "$("+name+")")
@@ -48,12 +47,6 @@ func (c *checker) checkParamReferences() *failure.Failure {
 	default:
 		return nil
 	}
-}
-
-// isIndexCheckedEarly reports whether an index beyond an array in text fails the run, even if t is skipped. That follows Tekton.
-func isIndexCheckedEarly(t *graph.Node, text graph.Text) bool {
-	isInclude := strings.HasPrefix(text.At.String(), "matrix.include")
-	return text.Place != graph.DisplayName && !isInclude && (text.Place != graph.SubPath || !t.Final)
 }
 
 // hasStaleMatrix reports whether a param of t's matrix is a stale reference to a whole array.
