@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/features/caches"
+	"millrace/internal/engine/features"
 	"millrace/internal/engine/features/prestart"
 	"millrace/reconcile"
 )
@@ -21,7 +21,7 @@ func (a *app) attachPrestart() {
 		Build: func(ctx context.Context, run *crds.TaskRun) (*corev1.Pod, error) {
 			return prestart.Pod(ctx, a.taskRunReconciler, run)
 		},
-		MayOutgrow: caches.MayOutgrow,
+		MayOutgrow: features.CachesMayOutgrow,
 		Count:      a.Metrics.Prestart(),
 		ManagedBy:  a.Config.ManagedBy,
 	}

@@ -39,6 +39,7 @@ func reasonsInCode(t *testing.T) map[string][]string {
 	sections := map[string]string{"TaskRun": "TaskRun reasons", "PipelineRun": "PipelineRun reasons", "Skipping": "Skipped tasks"}
 	condition := regexp.MustCompile(`\bcrds\.(TaskRun|PipelineRun|Skipping|)Reason[A-Z]\w*`)
 	event := regexp.MustCompile(`EventTypeWarning,\s+(?:Reason: )?(?:"(\w+)"|([\w.]+))`)
+	warning := regexp.MustCompile(`\brunwarning\.[A-Z]\w+`)
 	reasons := map[string][]string{}
 	add := func(section, reason string) { reasons[section] = append(reasons[section], reason) }
 	for name, text := range productCode(t) {
@@ -52,6 +53,12 @@ func reasonsInCode(t *testing.T) map[string][]string {
 				}
 			}
 		}
+		for _, m := range warning.FindAllString(text, -1) {
+			if constants[m] != "" {
+				add("Warnings on a run", constants[m])
+			}
+		}
+		text = strings.Replace(text, "EventTypeWarning, string(w.Reason)", "", 1) // the Event of a runwarning.Warning
 		for _, m := range event.FindAllStringSubmatch(text, -1) {
 			if m[1]+constants[m[2]] == "" {
 				t.Errorf("%s: the warning event's reason %s is neither a literal nor a constant of another package", name, m[2])
@@ -66,7 +73,7 @@ func reasonsInCode(t *testing.T) map[string][]string {
 func TestReasonsPageHasAnEntryForEachReason(t *testing.T) {
 	page, entry := sources(t, ".md")[reasonsPage], regexp.MustCompile("(?m)^(?:### |\\| )`([^`…]+)`")
 	reasons := reasonsInCode(t)
-	for _, heading := range []string{"TaskRun reasons", "PipelineRun reasons", "Skipped tasks", "Warning events"} {
+	for _, heading := range []string{"TaskRun reasons", "PipelineRun reasons", "Skipped tasks", "Warnings on a run", "Warning events"} {
 		_, section, _ := strings.Cut(page, "\n## "+heading+"\n")
 		section, _, _ = strings.Cut(section, "\n## ")
 		var documented []string

@@ -13,7 +13,7 @@ import (
 )
 
 // withoutParsing lists the YAML library identifiers that any package may use, because they do not parse input.
-var withoutParsing = []string{"Marshal", "JSONToYAML", "Node", "MappingNode", "SequenceNode", "ScalarNode"}
+var withoutParsing = []string{"Marshal", "JSONToYAML", "Node", "MappingNode", "SequenceNode", "ScalarNode", "FoldedStyle"}
 
 // All YAML must be parsed by internal/base/yamlread, which limits alias expansion. A direct library call could exhaust the controller's memory.
 func TestOnlyPackageYamlreadParsesYAML(t *testing.T) {

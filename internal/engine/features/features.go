@@ -4,6 +4,8 @@ package features
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/crds"
 	"millrace/internal/engine/features/caches"
 	"millrace/internal/engine/features/concurrency"
@@ -70,3 +72,6 @@ func ForPipelineRuns(parts Parts) []pipelinerun.Feature {
 		masking.PipelineRuns(), // last, because it reads the finished status
 	}
 }
+
+// CachesMayOutgrow is the value for prestart.Parts.MayOutgrow.
+func CachesMayOutgrow(admitted *corev1.Pod) bool { return caches.MayOutgrow(admitted) }

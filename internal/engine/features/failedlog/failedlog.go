@@ -69,7 +69,8 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	}
 	switch tail := notes.Get[logTail](pl.Notes); {
 	case tail.container != container:
-		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{readTail{container, mayBeRotated(final.Steps, container)}}}
+		read := readTail{container, mayBeRotated(final.Steps, container)}
+		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{read}}
 	case tail.text != "":
 		return withAnnotations(collect.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container}))
 	}
