@@ -120,9 +120,7 @@ func (c *fieldChecker) hasCustomJSON(t reflect.Type) bool {
 func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPath *field.Path, policy unknownFieldPolicy) {
 	s := structInfoFor(t, c.V1Beta1)
 	ignoreCase := policy == unknownEmbedded && !c.Remote || t.Name() == workspaceUsageType
-	if c.New && (t.Name() == "TaskRunSpec" || t.Name() == "PipelineRunSpec") {
-		c.requireParamValues(members["params"], fldPath.Child("params"))
-	}
+	c.requireParamValues(members, t, fldPath)
 	var miscased bool
 	names := slices.Sorted(maps.Keys(members))
 	for _, name := range names {
@@ -164,11 +162,14 @@ func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPa
 const ParamWithoutValue = `the param has no value: add one, write value: "" for an empty string, or remove the param to use its default`
 
 // requireParamValues rejects what Tekton's schema rejects in a run's params. Elsewhere, a missing value is "".
-func (c *fieldChecker) requireParamValues(params any, fldPath *field.Path) {
-	items, _ := params.([]any)
+func (c *fieldChecker) requireParamValues(members map[string]any, t reflect.Type, fldPath *field.Path) {
+	if !c.New || t.Name() != "TaskRunSpec" && t.Name() != "PipelineRunSpec" {
+		return
+	}
+	items, _ := members["params"].([]any)
 	for i, item := range items {
 		if param, ok := item.(map[string]any); ok && param["value"] == nil {
-			c.addError(&c.Rejected, field.Required(fldPath.Index(i).Child("value"), ParamWithoutValue))
+			c.addError(&c.Rejected, field.Required(fldPath.Child("params").Index(i).Child("value"), ParamWithoutValue))
 		}
 	}
 }

@@ -106,15 +106,15 @@ type stager struct {
 func (c *Commit) newStager(scratch string) *stager {
 	objects := "GIT_OBJECT_DIRECTORY=" + c.newObjects
 	st := &stager{runner: userRunner(c.workTree), commit: c, scratch: scratch, isolated: c.isolatedRunner(scratch, objects)}
-	settings := []string{os.Getenv("GIT_CONFIG_PARAMETERS")}
-	for _, setting := range []string{ // the first four would write to the user's .git
+	settings := []string{ // the first four would write to the user's .git
 		"core.hooksPath=" + os.DevNull, "core.fsmonitor=", "core.splitIndex=false", "lfs.storage=" + filepath.Join(scratch, "lfs"),
 		"core.safecrlf=false", "core.ignoreStat=false", "core.looseCompression=1",
-	} {
-		settings = append(settings, "'"+strings.ReplaceAll(setting, "'", `'\''`)+"'")
+	}
+	for i, setting := range settings {
+		settings[i] = "'" + strings.ReplaceAll(setting, "'", `'\''`) + "'"
 	}
 	st.Env = append(st.Env, objects, "GIT_ALTERNATE_OBJECT_DIRECTORIES="+quote(c.objectsDir),
-		"GIT_CONFIG_PARAMETERS="+strings.TrimSpace(strings.Join(settings, " ")))
+		"GIT_CONFIG_PARAMETERS="+strings.TrimSpace(os.Getenv("GIT_CONFIG_PARAMETERS")+" "+strings.Join(settings, " ")))
 	st.err = cmp.Or(os.Mkdir(filepath.Join(scratch, "refs"), 0o700), os.WriteFile(filepath.Join(scratch, "HEAD"), []byte("ref: refs/heads/new\n"), 0o600),
 		os.WriteFile(filepath.Join(scratch, "config"), []byte(c.config), 0o600))
 	st.useCopyOf(c.indexFile, "index")

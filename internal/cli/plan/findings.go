@@ -87,7 +87,7 @@ func (a Arguments) mayFix(f lint.Finding) bool {
 	if !strings.HasPrefix(f.Message, validation.RunWillFail) && !isEmbeddedWorkspace {
 		return false
 	}
-	_, name, _, _ := reference.Next(f.Message)
+	_, name, _, found := reference.Next(f.Message)
 	param, isParam := reference.Of("params", name)
 	setsParam := func(flag string) bool {
 		return strings.HasPrefix(flag, param.Name+"=") || strings.HasPrefix(flag, param.Name+".")
@@ -96,7 +96,7 @@ func (a Arguments) mayFix(f lint.Finding) bool {
 		workspace, _, _ := strings.Cut(flag, "=")
 		return strings.Contains(f.Message, fmt.Sprintf(" workspace %q", workspace))
 	}
-	return isParam && slices.ContainsFunc(a.Params, setsParam) || slices.ContainsFunc(a.Workspaces, setsWorkspace)
+	return found && isParam && slices.ContainsFunc(a.Params, setsParam) || slices.ContainsFunc(a.Workspaces, setsWorkspace)
 }
 
 // assumesDefaultTimeout reports whether f may compare a timeout with the default of timeouts.pipeline, which the cluster may have changed.

@@ -48,7 +48,7 @@ func (a Adviser) Advice(histories []History) (lines []string) {
 // stepSpecs returns that field for one task, and paragraphs about the advice that it cannot hold.
 func (a Adviser) stepSpecs(own crds.PipelineTaskRunSpec, histories []History) (lines, others []string) {
 	var names []string
-	var all []advice
+	all := make([]advice, 0, len(histories))
 	steps := map[string]advice{}
 	for _, step := range own.StepSpecs {
 		names, steps[step.Name] = append(names, step.Name), advice{ResourceRequirements: step.ComputeResources}
