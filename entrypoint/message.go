@@ -138,12 +138,16 @@ func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEn
 	}
 	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, statusEntries))
 	for len(s.encodeMessage(all)) > max(s.maxMessageBytes, s.maxOverflowBytes) {
-		optional := slices.DeleteFunc(slices.Clone(all), func(e messageEntry) bool { return !s.isOptionalResult(e.Type, e.Key) })
-		if len(optional) == 0 {
+		largest := -1
+		for i := range all {
+			if s.isOptionalResult(all[i].Type, all[i].Key) && (largest < 0 || len(all[i].Value) > len(all[largest].Value)) {
+				largest = i
+			}
+		}
+		if largest < 0 {
 			return nil, s.tooLargeError(all)
 		}
-		largest := slices.MaxFunc(optional, func(a, b messageEntry) int { return len(a.Value) - len(b.Value) })
-		all = slices.DeleteFunc(all, func(e messageEntry) bool { return e == largest })
+		all = append(all[:largest], all[largest+1:]...)
 	}
 	return all, nil
 }

@@ -95,6 +95,9 @@ func TestLintAgreesWithClusterAdmission(t *testing.T) {
 			if c.Name == "rule: both timeouts beyond the whole" {
 				c.Paths = []string{"spec.timeouts"} // The CRD schema reports timeouts.tasks, but the webhook reports timeouts.finally.
 			}
+			if c.Name == "tr-unknown-field" { // The case is submitted without kubectl's strict validation, which rejects it.
+				c.Verdict, c.Paths = "refuse", []string{"spec.foo"}
+			}
 			report := check(t, string(c.Object), "-")
 			rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
 				related := func(path string) bool { return strings.HasPrefix(path, f.Field) || strings.HasPrefix(f.Field, path) }
