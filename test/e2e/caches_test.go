@@ -51,7 +51,7 @@ spec:
 	s.expectParts(run("masked"), "Cache fine of masked: miss, saved", `cache "leak": not saved: a secret of the task is in file`)
 	s.create(`{apiVersion: v1, kind: LimitRange, metadata: {name: two-containers},
   spec: {limits: [{type: Container, default: {memory: 128Mi}}, {type: Pod, max: {memory: 256Mi}}]}}`)
-	s.expectParts(run("limited"), `cache "fine"`, "not used: the API server rejects the pod")
+	s.expectParts(run("limited"), `CacheFailed: cache "leak", "fine": not used: the API server rejects the pod`)
 }
 
 // Under the Pod Security level restricted, two users without a home directory share the caches of named tools. The steps stand in for
