@@ -35,5 +35,5 @@ func streamMayBeTekton(r io.Reader) bool {
 // have kinds named Task and Pipeline.
 func resemblesTektonGroup(group string) bool {
 	first, _, _ := strings.Cut(group, ".")
-	return group == triggersGroup || fields.Resembles(group, crds.Group) || fields.Resembles(first, "tekton")
+	return group == triggersGroup || group+"/" == crds.KeyPrefix || fields.Resembles(group, crds.Group) || fields.Resembles(first, "tekton")
 }

@@ -167,6 +167,7 @@ func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate,
 		if in != nil {
 			in.render(o, fields)
 		}
+		dropPlaceholderTimeouts(fields)
 		o.admit(apiVersion, fields, cfg)
 	case (kind == "ConfigMap" || kind == "Secret") && apiVersion == "v1" && in == nil:
 		d.file.configData = append(d.file.configData, unstructured.Unstructured{Object: fields})

@@ -3,7 +3,9 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -31,11 +33,16 @@ func (r referenceChecker) checkEmbeddedTasks(run *crds.PipelineRunSpec, runAt *f
 	for _, w := range run.PipelineSpec.Workspaces {
 		inherited.workspaces[w.Name] = true
 	}
+	templates := []*crds.PodTemplate{run.TaskRunTemplate.PodTemplate}
+	for _, spec := range run.TaskRunSpecs {
+		templates = append(templates, spec.PodTemplate)
+	}
 	tasks, optional := map[string]*use{}, validation.OptionalTasks(run.PipelineSpec)
 	eachTask(run.PipelineSpec, runAt.Child("pipelineSpec"), func(t *crds.PipelineTask, at *field.Path) {
 		if t.TaskSpec == nil || t.TaskSpec.IsCustom() {
 			return
 		}
+		checkMounts(r.referrer, &t.TaskSpec.TaskSpec, templates, at.Child("taskSpec"))
 		task := r.embeddedTask(t)
 		task.optional, task.propagated, tasks[t.Name] = optional[t.Name], inherited, task
 		if !r.hasDefaultWorkspace {
@@ -45,6 +52,29 @@ func (r referenceChecker) checkEmbeddedTasks(run *crds.PipelineRunSpec, runAt *f
 	for i, spec := range run.TaskRunSpecs {
 		if task := tasks[spec.PipelineTaskName]; task != nil {
 			task.checkStepSpecs(spec.StepSpecs, runAt.Child("taskRunSpecs").Index(i))
+		}
+	}
+}
+
+// checkMounts warns about a step that mounts a volume which neither its task nor the run's pod templates have. It is no error, because the
+// cluster's default pod template can add the volume.
+func checkMounts(o *Object, spec *crds.TaskSpec, templates []*crds.PodTemplate, at *field.Path) {
+	volumes := slices.Clone(spec.Volumes)
+	for _, template := range templates {
+		if template != nil {
+			volumes = append(volumes, template.Volumes...)
+		}
+	}
+	names := namesOf(volumes, func(v corev1.Volume) string { return v.Name })
+	if slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return strings.Contains(v.Name, "$(") }) {
+		return
+	}
+	for i, step := range spec.Steps {
+		for j, mount := range step.VolumeMounts {
+			if !names[mount.Name] && !strings.Contains(mount.Name, "$(") && !strings.HasPrefix(mount.Name, "tekton-") {
+				o.report(RuleWorkspace, Warning, at.Child("steps").Index(i).Child("volumeMounts").Index(j).Child("name").String(),
+					fmt.Sprintf("the task has no volume %q, so it fails if it runs: add it to volumes, or correct the name", mount.Name))
+			}
 		}
 	}
 }

@@ -7,6 +7,11 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"millrace/internal/base/pac"
 )
 
 // Pipelines-as-Code replaces {{ NAME }} in the text of a file, where a value can change the YAML
@@ -63,6 +68,30 @@ func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 		return filled
 	}
 	return tree
+}
+
+// dropPlaceholderTimeouts removes the timeouts that Pipelines-as-Code fills in. A placeholder is a valid string, but not a valid duration.
+func dropPlaceholderTimeouts(object map[string]any) {
+	annotations, _, _ := unstructured.NestedFieldNoCopy(object, "metadata", "annotations")
+	names, _ := annotations.(map[string]any)
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(names)), func(name string) bool { return strings.HasPrefix(name, pac.Prefix) }) {
+		return
+	}
+	var drop func(node any)
+	drop = func(node any) {
+		items, _ := node.([]any)
+		for _, item := range items {
+			drop(item)
+		}
+		fields, _ := node.(map[string]any)
+		for key, value := range fields {
+			if (key == "timeout" || key == "timeouts") && placeholderPattern.MatchString(fmt.Sprint(value)) {
+				delete(fields, key)
+			}
+			drop(value)
+		}
+	}
+	drop(object["spec"])
 }
 
 // Placeholders returns the names of the placeholders in the object's document, in no fixed order.

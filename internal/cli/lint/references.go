@@ -108,6 +108,7 @@ func (r referenceChecker) checkTaskRun(run *crds.TaskRunSpec, at *field.Path) {
 		checkEmbeddedParams(r.referrer, run.TaskSpec.Params, run.Params, at)
 		checkObjectKeys(r.referrer, run.TaskSpec.Params, run.Params, at)
 		checkStepIndexes(r.referrer, run.TaskSpec, run.Params, at.Child("taskSpec"))
+		checkMounts(r.referrer, run.TaskSpec, []*crds.PodTemplate{run.PodTemplate}, at.Child("taskSpec"))
 		r.embedded("the embedded Task", run.TaskSpec).checkStepSpecs(run.StepSpecs, at)
 	}
 	task := r.findTask(run.TaskRef, at)
