@@ -235,7 +235,7 @@ func (r *harness) GetClaim(_ context.Context, key types.NamespacedName) (*corev1
 
 func (r *harness) ReadInputs(_ context.Context, admitted *corev1.Pod) (Inputs, error) {
 	if source := unverifiableSource(&admitted.Spec); source != "" {
-		return nil, fmt.Errorf("%w: %s", ErrUnverifiable, source)
+		return nil, unverifiableError{source, "remove it"}
 	}
 	return Inputs{"Secret/login": "7"}, nil
 }

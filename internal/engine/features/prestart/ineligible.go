@@ -32,8 +32,8 @@ const (
 // explanation returns the warning for a task that gets no waiting pod.
 func explanation(task string, because error) string {
 	text := fmt.Sprintf("task %q is not prestarted, because %v", task, because)
-	if errors.Is(because, ErrUnverifiable) {
-		text += "; name images by digest, and let the task read only existing Secrets, ConfigMaps and PVCs"
+	if e, ok := errors.AsType[unverifiableError](because); ok {
+		text += "; " + e.fix
 	}
 	return text
 }

@@ -58,13 +58,13 @@ func resolveTags(ctx context.Context, p *taskrun.Pass, built *corev1.Pod) (map[s
 	tags := map[string]bool{}
 	for _, u := range uses {
 		if u.pullPolicy == corev1.PullNever {
-			return nil, fmt.Errorf("%w: only the node knows the image %q", ErrUnverifiable, *u.image)
+			return nil, unverifiableError{fmt.Sprintf("only the node knows the image %q", *u.image), "name the image by digest"}
 		}
 		tags[*u.image] = true
 	}
 	digests, err := p.ResolveImages(ctx, slices.Sorted(maps.Keys(tags)), registryWait)
 	if errors.Is(err, taskrun.ErrUnresolvedImage) && ctx.Err() == nil {
-		return nil, fmt.Errorf("%w: %v", ErrUnverifiable, err) //nolint:errorlint // a registry's error must not pass for the API server's
+		return nil, unverifiableError{err.Error(), "name the image by digest"} // a registry's error must not pass for the API server's
 	}
 	byUse := map[string]string{}
 	for _, u := range uses {

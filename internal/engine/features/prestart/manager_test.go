@@ -292,16 +292,17 @@ func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 		want      string
 	}{
 		{image("mirror/app@sha256:1"), "create b-pod, created"},
-		{image("mirror/app:dev"), rejected + `a webhook has replaced the image of the container "step-s"`},
-		{func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "agent"}} }, rejected + `a webhook has added the container "agent"`},
-		{func(p *corev1.Pod) { p.Spec.Volumes = []corev1.Volume{csi} }, rejected + `the volume "vault"`},
+		{image("mirror/app:dev"), rejected + `a webhook has replaced the image of the container "step-s"; let the webhook keep the digest`},
+		{func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "agent"}} },
+			rejected + `a webhook has added the container "agent"` + webhookFix},
+		{func(p *corev1.Pod) { p.Spec.Volumes = []corev1.Volume{csi} }, rejected + `the volume "vault"; remove it`},
 	} {
 		withFixture(t, func(r *harness) {
 			r.shape, r.admission = []option{image("app:dev@sha256:1")}, []option{tc.admission}
 			r.cache(fifo.Updated, realPod("a", boundTo("n1")))
 			r.sync(upcoming("b", "a"))
 			r.sync(upcoming("b", "a")) // the decision is final
-			r.expect(tc.want + map[bool]string{true: unverifiableFix}[strings.HasPrefix(tc.want, rejected)])
+			r.expect(tc.want)
 		})
 	}
 }
@@ -317,7 +318,7 @@ func TestPodIsNotPrestartedIfAPolicyCouldGetItEvictedForItsCaches(t *testing.T) 
 	})
 }
 
-const unverifiableFix = "; name images by digest, and let the task read only existing Secrets, ConfigMaps and PVCs"
+const webhookFix = "; exempt the run's pods from that webhook"
 
 func TestEventHidesASecretFromAResult(t *testing.T) {
 	const token = "7fQx2mVd9kLp4sR"
@@ -328,7 +329,7 @@ func TestEventHidesASecretFromAResult(t *testing.T) {
 		b.Run.Annotations = map[string]string{crds.AnnotationSecretMarks: secretmarks.Of(token).String()}
 		r.sync(b)
 		r.expect(`task "b" is not prestarted, because a change to its inputs could go unnoticed: ` +
-			`a webhook has added the container "agent-***"` + unverifiableFix)
+			`a webhook has added the container "agent-***"` + webhookFix)
 	})
 }
 

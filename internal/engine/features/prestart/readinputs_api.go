@@ -27,6 +27,13 @@ type Inputs map[string]string
 // ErrUnverifiable means that Inputs would not show every change to what a pod has read.
 var ErrUnverifiable = errors.New("a change to its inputs could go unnoticed")
 
+// An unverifiableError is ErrUnverifiable with its cause. The fix is not part of its text, because a pod that is only replaced needs none.
+type unverifiableError struct{ cause, fix string }
+
+func (e unverifiableError) Error() string { return ErrUnverifiable.Error() + ": " + e.cause }
+
+func (unverifiableError) Unwrap() error { return ErrUnverifiable }
+
 // clusterCA is in every pod that has a ServiceAccount token. Kubernetes manages it, and undoes edits.
 const clusterCA = "kube-root-ca.crt"
 
@@ -34,7 +41,7 @@ const clusterCA = "kube-root-ca.crt"
 // instead of content, because the kubelet may have read a value that a later write has undone.
 func ReadInputs(ctx context.Context, core rest.Interface, pod *corev1.Pod) (Inputs, error) {
 	if source := unverifiableSource(&pod.Spec); source != "" {
-		return nil, fmt.Errorf("%w: it has %s", ErrUnverifiable, source)
+		return nil, unverifiableError{"it has " + source, "let the task read only Secrets, ConfigMaps and PVCs"}
 	}
 	spec := pod.Spec
 	spec.Volumes = slices.DeleteFunc(slices.Clone(spec.Volumes), func(v corev1.Volume) bool { return v.Name == taskpod.ClusterCAVolume }) // no step reads it
@@ -50,7 +57,7 @@ func ReadInputs(ctx context.Context, core rest.Interface, pod *corev1.Pod) (Inpu
 			return nil, err
 		}
 		if state.ResourceVersion == "" && i < len(visible) { // an earlier task could create the object and delete it again, without a trace
-			return nil, fmt.Errorf("%w: %s does not exist", ErrUnverifiable, object)
+			return nil, unverifiableError{object.String() + " does not exist", "create it before the run starts"}
 		}
 		inputs[object.String()] = state.ResourceVersion
 	}
@@ -123,10 +130,10 @@ func CheckContainers(built, admitted *corev1.Pod) error {
 	for _, c := range slices.Concat(admitted.Spec.InitContainers, admitted.Spec.Containers) {
 		i := slices.IndexFunc(own, func(other corev1.Container) bool { return other.Name == c.Name })
 		if i < 0 {
-			return fmt.Errorf("%w: a webhook has added the container %q", ErrUnverifiable, c.Name)
+			return unverifiableError{fmt.Sprintf("a webhook has added the container %q", c.Name), "exempt the run's pods from that webhook"}
 		}
 		if _, digest, pinned := strings.Cut(own[i].Image, "@"); pinned && !strings.HasSuffix(c.Image, digest) {
-			return fmt.Errorf("%w: a webhook has replaced the image of the container %q", ErrUnverifiable, c.Name)
+			return unverifiableError{fmt.Sprintf("a webhook has replaced the image of the container %q", c.Name), "let the webhook keep the digest"}
 		}
 	}
 	return nil
