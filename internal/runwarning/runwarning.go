@@ -74,17 +74,22 @@ func Of(annotations map[string]string) (l List) {
 func (l List) With(more ...Warning) List {
 	for _, w := range more {
 		w.Message = shorten(w.Message)
-		sameReason := 0
-		for _, other := range l {
-			if other.Reason == w.Reason {
-				sameReason++
-			}
-		}
-		if len(l) < maxWarnings && sameReason < maxPerReason && !slices.Contains(l, w) {
+		if l.HasRoomFor(w.Reason) && !slices.Contains(l, w) {
 			l = append(slices.Clip(l), w)
 		}
 	}
 	return l
+}
+
+// HasRoomFor reports whether With would add another warning of this reason.
+func (l List) HasRoomFor(reason Reason) bool {
+	sameReason := 0
+	for _, other := range l {
+		if other.Reason == reason {
+			sameReason++
+		}
+	}
+	return len(l) < maxWarnings && sameReason < maxPerReason
 }
 
 // shorten keeps both ends of a long message, because the fix comes last.

@@ -2,6 +2,7 @@ package validation
 
 import (
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -9,22 +10,68 @@ import (
 	"millrace/crds"
 )
 
-// NoEffect describes the annotations and retries of a starting top-level TaskRun or PipelineRun that have no effect.
+// NoEffect describes the annotations and retries of a starting TaskRun or PipelineRun that have no effect.
 // Each message has the form "FIELD: PROBLEM: FIX". pipeline is the resolved spec, or nil for a TaskRun.
 // [UnknownKeys] and [Annotations] report unknown keys and invalid values.
 func NoEffect(run metav1.Object, pipeline *crds.PipelineSpec) []string {
 	r, annotations := &validationReport{Options: Options{Stored: true}}, run.GetAnnotations()
+	r.warnIfNoGroup(annotations)
+	// A child inherits most annotations from its parent, which means them only for the tasks that they suit.
+	if slices.ContainsFunc(run.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return strings.HasPrefix(o.APIVersion, crds.Group+"/") }) {
+		return r.warnings
+	}
+	r.warnUnusedOptions(annotations, nil)
 	switch run := run.(type) {
 	case *crds.TaskRun:
 		r.warnUnusedOnTask(annotations, run.Spec.Retries > 0, nil)
-		r.warnUnusedOptions(annotations, nil)
+		r.warnIfNoRegistryWorkspace(run, run.Spec.Workspaces, nil)
 	case *crds.PipelineRun:
-		r.warnUnusedOptions(annotations, nil)
+		r.warnIfNoRegistryWorkspace(run, run.Spec.Workspaces, taskAnnotations(run, pipeline))
 		if pipeline != nil {
 			r.warnUnusedOnPipeline(run, pipeline)
 		}
 	}
 	return r.warnings
+}
+
+// warnIfNoGroup is not for the metadata of a pipeline task, whose group can come from its Task. The task's own run is checked instead.
+func (r *validationReport) warnIfNoGroup(annotations map[string]string) {
+	for _, name := range []string{crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy} {
+		if _, ok := annotations[name]; ok && annotations[crds.AnnotationConcurrencyGroup] == "" {
+			r.warnf(annotationPath(nil, name), "has no effect without a group: set %s", crds.AnnotationConcurrencyGroup)
+		}
+	}
+}
+
+// warnIfNoRegistryWorkspace checks the annotations of a run and of its pipeline tasks.
+func (r *validationReport) warnIfNoRegistryWorkspace(run metav1.Object, bindings []crds.WorkspaceBinding, ofTasks []map[string]string) {
+	if registry, err := crds.RegistryWorkspacesOf(run.GetAnnotations(), bindings); err != nil || registry.Repository != "" {
+		return
+	}
+	all := append(slices.Clip(ofTasks), run.GetAnnotations())
+	for _, name := range []string{crds.AnnotationWorkspaceExclude, crds.AnnotationWorkspaceIdentical} {
+		if slices.ContainsFunc(all, func(annotations map[string]string) bool { return annotations[name] != "" }) {
+			r.warnf(annotationPath(nil, name), "has no effect, because no workspace passes through a registry: set %s, and bind a volumeClaimTemplate",
+				crds.AnnotationWorkspaceRepository)
+		}
+	}
+}
+
+// taskAnnotations returns the annotations that a run and its pipeline, which may be nil, give to single tasks.
+func taskAnnotations(run *crds.PipelineRun, pipeline *crds.PipelineSpec) (all []map[string]string) {
+	for _, override := range run.Spec.TaskRunSpecs {
+		if override.Metadata != nil {
+			all = append(all, override.Metadata.Annotations)
+		}
+	}
+	if pipeline != nil {
+		for _, t := range slices.Concat(pipeline.Tasks, pipeline.Finally) {
+			if t.TaskSpec != nil {
+				all = append(all, t.TaskSpec.Metadata.Annotations)
+			}
+		}
+	}
+	return all
 }
 
 // warnUnusedOptions checks the annotations that a run of either kind can have.
@@ -34,14 +81,6 @@ func (r *validationReport) warnUnusedOptions(annotations map[string]string, pare
 	}
 	if _, ok := annotations[crds.AnnotationRetryMemory]; ok {
 		r.warnRetryMemoryExcluded(annotations, annotationPath(parent, crds.AnnotationRetryMemory))
-	}
-	if parent != nil { // the group of a pipeline task can come from its Task
-		return
-	}
-	for _, name := range []string{crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyPolicy} {
-		if _, ok := annotations[name]; ok && annotations[crds.AnnotationConcurrencyGroup] == "" {
-			r.warnf(annotationPath(nil, name), "has no effect without a group: set %s", crds.AnnotationConcurrencyGroup)
-		}
 	}
 }
 

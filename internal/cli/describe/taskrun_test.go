@@ -62,6 +62,16 @@ func TestEachWarningIsShownOnce(t *testing.T) {
 	}
 }
 
+func TestFullListOfWarningsSaysThatThereMayBeMore(t *testing.T) {
+	root := &Task{Name: "run"}
+	for i, message := range []string{"a", "b", "c", "d", "e", "f"} {
+		root.warnings = root.warnings.With(runwarning.Warning{Reason: runwarning.StaleReference, Message: message})
+		if got, want := runWarnings(root), []int{1, 2, 3, 4, 6, 6}[i]; len(got) != want {
+			t.Errorf("%d warnings: got %q, want %d lines", i+1, got, want)
+		}
+	}
+}
+
 func TestRunWithoutAStatusNamesTheControllerThatItWaitsFor(t *testing.T) {
 	for manager, want := range map[string]string{
 		"example.com/other": "waiting for the controller that spec.managedBy names: example.com/other",

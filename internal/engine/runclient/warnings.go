@@ -2,11 +2,8 @@ package runclient
 
 import (
 	"maps"
-	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
@@ -30,12 +27,11 @@ func (s *Runs[T, R]) WarnAtStart(run R, pipeline *crds.PipelineSpec, defaults ma
 	for _, message := range beside.AnnotationWarnings(s.Kind, run) {
 		warn(runwarning.InvalidAnnotation, message)
 	}
-	// A pipeline's annotations and a namespace's defaults are meant for the runs that they suit.
-	if slices.ContainsFunc(run.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return strings.HasPrefix(o.APIVersion, crds.Group+"/") }) {
-		return
-	}
+	// A namespace's defaults are meant only for the runs that they suit. A default group or repository still gives other annotations their effect.
 	own, annotations := R(new(*run)), maps.Clone(run.GetAnnotations())
-	maps.DeleteFunc(annotations, func(name, value string) bool { return value != "" && defaults[name] == value })
+	maps.DeleteFunc(annotations, func(name, value string) bool {
+		return value != "" && defaults[name] == value && name != crds.AnnotationConcurrencyGroup && name != crds.AnnotationWorkspaceRepository
+	})
 	own.SetAnnotations(annotations)
 	for _, message := range validation.NoEffect(own, pipeline) {
 		warn(runwarning.AnnotationIgnored, message)

@@ -29,7 +29,7 @@ import (
 )
 
 const long = "millrace run lints your files and creates one run, with the local definitions embedded. It follows the logs, prints a summary, " +
-	"and exits with 1 unless the run succeeds. If the files have several runs, NAME or KIND/NAME selects one. Ctrl-C offers to cancel the run.\n\n" +
+	"and exits with 0 only if the run succeeds. If the files have several runs, NAME or KIND/NAME selects one. Ctrl-C offers to cancel the run.\n\n" +
 	"Without -f, it tests your working tree. It reads .tekton, tekton or the current directory, and uploads the repository in place of the task " +
 	"that clones it. It prints what it guessed, and uses the flags that --save wrote to " + project.FileName + ".\n\n" +
 	"-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true] uploads a directory, without the files that git ignores. " +
