@@ -81,6 +81,8 @@ type Report struct {
 	// Only the controller sets these.
 	Note    string `json:"note,omitempty"`    // a remark that is no problem, such as why the run only restores
 	Dropped string `json:"dropped,omitempty"` // if set, the run's later pods do without the cache, for this reason
+	// NoVolume means that those pods do not even get an empty volume for the cache, because a policy would limit its size.
+	NoVolume bool `json:"noVolume,omitempty"`
 }
 
 // Unused reports whether the task went without the cache. No container has then reported on it.

@@ -60,9 +60,10 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	for _, c := range listed {
 		use := buildcache.Choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, p.Run.Namespace), c.NameFor(params), time.Now())
 		use.Chosen = c.Tool != ""
+		earlier := droppedReport(p.Run.Status, use.Name)
 		all = append(all, cache{
 			Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Untrusted: from.Untrusted, Problem: problem,
-			NoBranch: lacksBranch(from, annotations), Dropped: whyDropped(p.Run.Status, use.Name),
+			NoBranch: lacksBranch(from, annotations), Dropped: earlier.Dropped, NoVolume: earlier.NoVolume,
 		})
 	}
 	p.Notes.Put(all)

@@ -52,6 +52,8 @@ type cache struct {
 	Untrusted string   // why the run may not save, if Use.ReadOnly is set
 	NoBranch  bool     // the run may not save only because its creator has failed to name a branch
 	Dropped   string   // why an earlier pod of the run has shown that the cache must not be used
+	NoVolume  bool     // see cachespec.Report
+	Rejected  bool     // the API server has rejected a pod with caches
 	Problem   error    // why the task cannot use the cache
 }
 
@@ -138,7 +140,7 @@ func dropCaches(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
 		"or change the quota or policy: %.400s", layout.RestoreContainer, layout.SaveContainer, err)
 	all := notes.Get[[]cache](p.Notes)
 	for i, c := range all {
-		all[i].Problem = cmp.Or(c.Problem, problem)
+		all[i].Problem, all[i].Rejected = cmp.Or(c.Problem, problem), c.Problem == nil
 	}
 	return true
 }

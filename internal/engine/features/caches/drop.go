@@ -37,7 +37,7 @@ func cachesToDrop(pod *corev1.Pod) (dropped []cachespec.Report) {
 				"raise its limit in default-container-resource-requirements or the LimitRange"
 		}
 		if why != "" {
-			dropped = append(dropped, cachespec.Report{Name: use.Name, Warning: "not used: " + why, Dropped: why})
+			dropped = append(dropped, cachespec.Report{Name: use.Name, Warning: "not used: " + why, Dropped: why, NoVolume: hasLimitedVolume(pod, use)})
 		}
 	}
 	return dropped
@@ -59,14 +59,20 @@ func withDropped(next crds.TaskRunStatus, dropped []cachespec.Report) crds.TaskR
 	return withReports(next, append(earlier, dropped...))
 }
 
-// whyDropped returns "" unless withDropped has named the cache.
-func whyDropped(s crds.TaskRunStatus, name string) string {
+// droppedReport returns the cache's report. Its field Dropped is empty unless withDropped has named the cache.
+func droppedReport(s crds.TaskRunStatus, name string) cachespec.Report {
 	for _, r := range parseReports(s.Annotations[crds.StatusCaches]) {
 		if r.Name == name {
-			return r.Dropped
+			return r
 		}
 	}
-	return ""
+	return cachespec.Report{}
+}
+
+// hasLimitedVolume reports whether a policy has given a sizeLimit to the volume that was added for a cache.
+func hasLimitedVolume(pod *corev1.Pod, use buildcache.Use) bool {
+	volume := volumeOf(pod, use)
+	return strings.HasPrefix(volume, layout.VolumePrefix+idPrefix) && sizeLimit(pod, volume) > 0
 }
 
 // storageProblem says why the kubelet could evict the pod although the task would pass without the cache. Otherwise it returns "".
@@ -77,7 +83,7 @@ func storageProblem(pod *corev1.Pod, uses []buildcache.Use, use buildcache.Use) 
 		size = max(size, other.Size)
 	}
 	switch all, own := ephemeralLimits(pod); {
-	case strings.HasPrefix(volume, layout.VolumePrefix+idPrefix) && sizeLimit(pod, volume) > 0:
+	case hasLimitedVolume(pod, use):
 		return fmt.Sprintf("a policy limits its volume to %d MiB, and the steps may write more there; exempt the volumes %s* from the policy",
 			sizeLimit(pod, volume)>>20, layout.VolumePrefix+idPrefix)
 	case all > 0 && own == 0:

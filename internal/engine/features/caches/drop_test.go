@@ -1,6 +1,7 @@
 package caches
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,8 @@ func podWithCache(t *testing.T, s crds.TaskRunStatus) *corev1.Pod {
 	t.Helper()
 	run := fixture.TaskRun(t, `taskSpec: {steps: [{name: build, image: i, command: [c]}]}`)
 	in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{Features: []pod.Feature{TaskRuns(nil, nil).Pod}}}
-	c := cache{Dir: "/root/deps", Dropped: whyDropped(s, "deps")}
+	earlier := droppedReport(s, "deps")
+	c := cache{Dir: "/root/deps", Dropped: earlier.Dropped, NoVolume: earlier.NoVolume}
 	c.Name, c.Scope.Kind, c.Base = "deps", buildcache.Branch, buildcache.Entry{Name: "deps", Digest: "sha256:1", Size: 70 << 20}
 	in.Notes.Put([]cache{c})
 	return fixture.Must(pod.Build(in)).Pod
@@ -61,7 +63,13 @@ func TestCacheThatAPolicyWouldGetEvictedIsDropped(t *testing.T) {
 			if c.want != "" {
 				final, _ := withCaches(&crds.TaskRun{}, crds.TaskRunStatus{}, next, time.Time{})
 				require.Contains(t, strings.Join(problemsOf(parseReports(final.Annotations[crds.StatusCaches])), "\n"), `cache "deps": not used: `+c.want)
-				require.Contains(t, whyDropped(final, "deps"), c.want) // for a retry
+				require.Contains(t, droppedReport(final, "deps").Dropped, c.want) // for a retry
+
+				step := next.Spec.Containers[0]
+				hasVolume := slices.ContainsFunc(step.VolumeMounts, func(m corev1.VolumeMount) bool { return m.MountPath == "/root/deps" })
+				require.Equal(t, hasVolume, name != "on each emptyDir")
+				require.Equal(t, droppedReport(final, "deps").NoVolume, !hasVolume)
+				require.Contains(t, strings.Join(slices.Concat(step.Command, step.Args), " "), "-cache deps=/root/deps")
 			}
 		})
 	}

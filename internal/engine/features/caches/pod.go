@@ -63,7 +63,8 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 		}
 		switch {
 		case err != nil:
-			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not used: " + err.Error(), Dropped: c.Dropped})
+			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not used: " + err.Error(), Dropped: c.Dropped, NoVolume: c.NoVolume})
+			p.keepDirectory(c, dir)
 		case c.ReadOnly && c.NoBranch:
 			warnings = append(warnings, cachespec.Report{Name: c.Name, Warning: "not saved: " + c.Untrusted})
 		case c.ReadOnly:
@@ -78,8 +79,8 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 	if len(p.uses) > 0 {
 		p.limitCaches()
 		p.addContainers(scan)
-		p.configureTools()
 	}
+	p.configureTools()
 	return p.added
 }
 
@@ -154,6 +155,7 @@ func flagsVariable(flags []string) corev1.EnvVar {
 type placer struct {
 	pod.Draft // a copy, which also has the volumes and mounts of added
 	added     pod.Addition
+	emptied   []string // NAME=DIRECTORY for each call of keepDirectory
 
 	// These have one element for each cache that was placed.
 	uses   []buildcache.Use
@@ -178,12 +180,7 @@ func (p *placer) place(use buildcache.Use, dir string) error {
 	id := idPrefix + strconv.Itoa(len(p.uses))
 	mount, hasSecret := p.mountsAround(dir)
 	if mount.Name == "" {
-		mount = corev1.VolumeMount{Name: layout.VolumePrefix + id, MountPath: dir}
-		p.Volumes = append(slices.Clip(p.Volumes), pod.EmptyDir(mount.Name))
-		p.added.Volumes, p.added.Mounts = append(p.added.Volumes, pod.EmptyDir(mount.Name)), append(p.added.Mounts, mount)
-		for i := range p.Steps {
-			p.Steps[i].VolumeMounts = append(slices.Clip(p.Steps[i].VolumeMounts), mount)
-		}
+		mount = p.addVolume(id, dir)
 	}
 	use.Path = cmp.Or(strings.TrimPrefix(strings.TrimPrefix(dir, mount.MountPath), "/"), ".")
 	switch volume := p.Volume(mount.Name); {
@@ -198,6 +195,27 @@ func (p *placer) place(use buildcache.Use, dir string) error {
 	p.uses, p.dirs = append(p.uses, use), append(p.dirs, dir)
 	p.mounts = append(p.mounts, corev1.VolumeMount{Name: mount.Name, SubPath: mount.SubPath, MountPath: use.Volume})
 	return nil
+}
+
+func (p *placer) addVolume(id, dir string) corev1.VolumeMount {
+	mount := corev1.VolumeMount{Name: layout.VolumePrefix + id, MountPath: dir}
+	p.Volumes = append(slices.Clip(p.Volumes), pod.EmptyDir(mount.Name))
+	p.added.Volumes, p.added.Mounts = append(p.added.Volumes, pod.EmptyDir(mount.Name)), append(p.added.Mounts, mount)
+	for i := range p.Steps {
+		p.Steps[i].VolumeMounts = append(slices.Clip(p.Steps[i].VolumeMounts), mount)
+	}
+	return mount
+}
+
+// keepDirectory gives the steps an empty directory for a valid cache that the cluster's limits have ruled out, because they may rely on it.
+func (p *placer) keepDirectory(c cache, dir string) {
+	if c.Dropped == "" && !c.Rejected || c.Chosen || cachespec.CheckDir(dir) != nil {
+		return
+	}
+	if mount, _ := p.mountsAround(dir); mount.Name == "" && !c.NoVolume {
+		p.addVolume(idPrefix+"empty-"+strconv.Itoa(len(p.emptied)), dir)
+	}
+	p.emptied = append(p.emptied, c.Name+"="+dir)
 }
 
 // mountSources lets c read the file times in the steps' workspaces. It uses no subPath, which the kubelet would create too early in a waiting pod.

@@ -22,6 +22,9 @@ func (p *placer) configureTools() {
 			flags = append(flags, "-cache", pod.EscapeDollars(use.Name+"="+p.dirs[i]))
 		}
 	}
+	for _, entry := range p.emptied { // the entrypoint creates the directory
+		flags = append(flags, "-cache", pod.EscapeDollars(entry))
+	}
 	if len(flags) == 0 {
 		return
 	}
