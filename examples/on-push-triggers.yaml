@@ -59,7 +59,12 @@ spec:
       annotations:
         millrace.dev/concurrency-group: $(tt.params.url) $(tt.params.ref)
         millrace.dev/concurrency-policy: cancel-in-progress
+        millrace.dev/cache-branch: $(tt.params.ref)
+        millrace.dev/reuse-key: $(tt.params.url) $(tt.params.ref) $(tt.params.revision)
+        millrace.dev/keep-failed-log: "true"
+        millrace.dev/prestart: shared-files
     spec:
+      timeouts: {pipeline: 35m, tasks: 30m}
       pipelineRef:
         name: ci
       params:

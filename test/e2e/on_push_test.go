@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -20,8 +21,10 @@ func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	s, template := space{t, shell.namespace}, triggerTemplateRun(t, "../../examples/on-push-triggers.yaml")
 	s.must("create", "quota", "no-pods", "--hard=pods=0")
 	s.must("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "--timeout="+patience.String())
+	commit := func(name string) string { return fmt.Sprintf("%040x", name) } // a reuse key needs a full hash
 	push := func(name, branch string) {
-		s.create(strings.NewReplacer(`"generateName":"push-"`, `"name":"`+name+`"`, "$(tt.params.revision)", name,
+		const labels = `"labels":{"triggers.tekton.dev/eventlistener":"on-push","triggers.tekton.dev/trigger":"branch-push"}` // Triggers adds them
+		s.create(strings.NewReplacer(`"generateName":"push-"`, `"name":"`+name+`",`+labels, "$(tt.params.revision)", commit(name),
 			"$(tt.params.url)", "https://git.example.com/app.git", "$(tt.params.ref)", "refs/heads/"+branch).Replace(template))
 		s.must("wait", "--for=create", "taskrun/"+name+"-test", "--timeout="+patience.String())
 	}
@@ -30,9 +33,12 @@ func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	push("second", "main")
 	s.completes("pipelinerun/first", "", "Cancelled")
 	s.must("delete", "quota", "no-pods")
-	for _, name := range []string{"other", "second"} {
-		s.completes("pipelinerun/"+name, "", "Succeeded")
-		s.expectOutput(s.must("logs", name+"-test-pod", "-c", "step-test"), "Testing "+name+" of https://git.example.com/app.git")
+	for name, branch := range map[string]string{"other": "topic", "second": "main"} {
+		s.completes("pipelinerun/"+name, `{.status.annotations.millrace\.dev/code-origin}`, "Succeeded", `"kind":"branch","name":"`+branch+`"`)
+		s.expectOutput(s.must("logs", name+"-test-pod", "-c", "step-test"), "Testing "+commit(name)+" of https://git.example.com/app.git")
+		for _, run := range []string{"pipelinerun/" + name, "taskrun/" + name + "-test"} {
+			s.wantField(run, `.status.annotations.millrace\.dev/warnings`, "")
+		}
 	}
 }
 
