@@ -1,0 +1,3 @@
+#!/bin/sh
+# Stands in for unit tests.
+echo "Tested with $VERSION"
