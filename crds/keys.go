@@ -192,11 +192,13 @@ const (
 
 // The reconcilers write these reports for users and their tools.
 const (
-	AnnotationFailures    = "millrace.dev/failures"         // on the running child of a finally task: which tasks have failed, and why
-	StatusWarnings        = "millrace.dev/warnings"         // what had no effect on the run, as JSON; see package internal/runwarning
-	StatusFailedLog       = "millrace.dev/failed-log"       // on a TaskRun; see AnnotationKeepFailedLog
-	StatusFailedContainer = "millrace.dev/failed-container" // the container that wrote StatusFailedLog
-	StatusStepUsage       = "millrace.dev/step-usage"       // on a TaskRun whose attempt has ended; see package internal/stepusage
+	AnnotationFailures     = "millrace.dev/failures"           // on the running child of a finally task: which tasks have failed, and why
+	StatusWarnings         = "millrace.dev/warnings"           // what had no effect on the run, as JSON; see package internal/runwarning
+	StatusFailedLog        = "millrace.dev/failed-log"         // on a TaskRun; see AnnotationKeepFailedLog
+	StatusFailedContainer  = "millrace.dev/failed-container"   // the container that wrote StatusFailedLog
+	StatusFailedSidecarLog = "millrace.dev/failed-sidecar-log" // like StatusFailedLog, for a sidecar that has crashed
+	StatusFailedSidecar    = "millrace.dev/failed-sidecar"     // the container that wrote StatusFailedSidecarLog
+	StatusStepUsage        = "millrace.dev/step-usage"         // on a TaskRun whose attempt has ended; see package internal/stepusage
 )
 
 // AnnotationSecretMarks identifies the secrets that results have put in a child run's spec. In a run's status.annotations, it identifies
@@ -214,7 +216,8 @@ const (
 	AnnotationCache = "millrace.dev/cache"
 	// AnnotationCacheRepository names the OCI repository for caches, without moving any workspace to a registry.
 	//   - Value: a repository without a tag, such as `registry.example.com/ci/$(context.namespace)`
-	//   - Default: the run's `workspace-repository`, or else `default-workspace-repository` in the ConfigMap `config-defaults`
+	//   - Default: the namespace's default, or else the run's `workspace-repository`, or else `default-workspace-repository` in the
+	//     ConfigMap `config-defaults`
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheRepository = "millrace.dev/cache-repository"

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/keptlog"
 )
 
 const podDeleted = "the pod has been deleted"
@@ -35,8 +36,13 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 			f.Step, f.ExitCode, f.Container = t.Steps[i].Name, t.Steps[i].ExitCode, t.Steps[i].container
 		}
 	}
-	if f.Container == tr.Status.Annotations[crds.StatusFailedContainer] {
-		f.keptLog = tr.Status.Annotations[crds.StatusFailedLog]
+	step, sidecar := keptlog.Of(tr.Status.Annotations)
+	for _, kept := range []keptlog.Log{sidecar, step} {
+		if kept.Container == f.Container {
+			f.keptLog = kept.Text
+		} else if kept.Text != "" {
+			f.OtherContainer, f.otherKeptLog = kept.Container, kept.Text
+		}
 	}
 	if f.Container != "" && pod == nil && b.podsListed {
 		f.LogError = podDeleted

@@ -48,10 +48,17 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 	}
 	for _, f := range s.Failures {
 		if f.LogError != "" && f.keptLog != "" {
-			lines := strings.Split(strings.TrimSuffix(f.keptLog, "\n"), "\n")
-			f.Log, f.LogError, f.LogKept = lines[max(0, len(lines)-c.logLines):], "", true
+			f.Log, f.LogError, f.LogKept = lastLines(f.keptLog, c.logLines), "", true
+		}
+		if f.otherKeptLog != "" {
+			f.OtherLog = lastLines(f.otherKeptLog, c.logLines)
 		}
 	}
+}
+
+func lastLines(log string, count int) []string {
+	lines := strings.Split(strings.TrimSuffix(log, "\n"), "\n")
+	return lines[max(0, len(lines)-count):]
 }
 
 // lostLogHints suggests the feature flag keep-pod-on-cancel if a timeout or cancellation deleted a task's pod, and with it the log.
@@ -99,8 +106,7 @@ func (c *client) tail(ctx context.Context, namespace string, of logKey, count in
 	if len(raw) == 0 {
 		return nil, ""
 	}
-	lines = strings.Split(strings.TrimSuffix(string(raw), "\n"), "\n")
-	lines = lines[max(0, len(lines)-count):]
+	lines = lastLines(string(raw), count)
 	if len(raw) == maxLogBytes {
 		lines = append(lines, fmt.Sprintf("[truncated after %d KiB; the log continues]", maxLogBytes>>10))
 	}

@@ -397,7 +397,22 @@ func (r *renderer) failure(f *Failure) []string {
 	if f.probe != nil {
 		lines = append(lines, r.paint(dim, "  The probe's errors: "+plain(eventsCommand(r.Namespace, f.Pod)+" "+r.clusterFlags)))
 	}
-	for _, line := range f.Log {
+	lines = append(lines, r.logLines(f.Log)...)
+	if len(f.OtherLog) > 0 {
+		lines = append(append(lines, r.paint(dim, "  The end of the log of "+plain(f.OtherContainer)+":")), r.logLines(f.OtherLog)...)
+	}
+	if f.LogError != "" && (!r.brief || f.LogError != podDeleted) { // millrace run has just printed the log
+		return append(lines, r.wrapped(dim, "  ", "No log: "+plain(f.LogError), 3)...)
+	}
+	if len(f.Log) > 0 { // never wrapped, so that it can be copied
+		what := map[bool]string{false: "Full log", true: "Kept log"}[f.LogKept]
+		lines = append(lines, r.paint(dim, "  "+what+": millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName+" "+r.clusterFlags)))
+	}
+	return lines
+}
+
+func (r *renderer) logLines(log []string) (lines []string) {
+	for _, line := range log {
 		for line = truncate(terminal.LogLine(line, false), maxLogColumns); ; {
 			var head string
 			head, line = splitAt(line, r.width-4)
@@ -406,13 +421,6 @@ func (r *renderer) failure(f *Failure) []string {
 				break
 			}
 		}
-	}
-	if f.LogError != "" && (!r.brief || f.LogError != podDeleted) { // millrace run has just printed the log
-		return append(lines, r.wrapped(dim, "  ", "No log: "+plain(f.LogError), 3)...)
-	}
-	if len(f.Log) > 0 { // never wrapped, so that it can be copied
-		what := map[bool]string{false: "Full log", true: "Kept log"}[f.LogKept]
-		lines = append(lines, r.paint(dim, "  "+what+": millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName+" "+r.clusterFlags)))
 	}
 	return lines
 }

@@ -163,10 +163,13 @@ type Failure struct {
 	Log       []string `json:"log,omitempty"`
 	LogError  string   `json:"logError,omitempty"` // why the log is unavailable
 	LogKept   bool     `json:"logKept,omitempty"`  // Log comes from the TaskRun's status, because the pod's log is unavailable
+	// OtherLog is the kept log of the step beside a failed sidecar, or of a crashed sidecar beside a failed step.
+	OtherContainer string   `json:"otherContainer,omitempty"`
+	OtherLog       []string `json:"otherLog,omitempty"`
 
-	at      time.Time
-	keptLog string
-	probe   *probeFailure // set if the steps were still waiting for a sidecar
+	at                    time.Time
+	keptLog, otherKeptLog string
+	probe                 *probeFailure // set if the steps were still waiting for a sidecar
 }
 
 // A builder indexes a snapshot while summarize builds the tree.

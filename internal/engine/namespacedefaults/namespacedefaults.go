@@ -24,6 +24,7 @@ func kindByAnnotation() map[string]string {
 		crds.AnnotationRetryOn: crds.KindTaskRun, crds.AnnotationRetryBackoff: crds.KindTaskRun, crds.AnnotationRetryMemory: crds.KindTaskRun,
 		crds.AnnotationFailFast: crds.KindPipelineRun, crds.AnnotationMaxParallel: crds.KindPipelineRun, crds.AnnotationPrestart: crds.KindPipelineRun,
 		crds.AnnotationKeepFailedLog: crds.KindTaskRun, crds.AnnotationStepFailureReason: crds.KindTaskRun, crds.AnnotationCacheBranch: crds.KindPipelineRun,
+		crds.AnnotationCacheRepository: crds.KindTaskRun,
 	}
 }
 

@@ -54,7 +54,8 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 		return fmt.Errorf("find the caches: %w", problem)
 	}
 	if repository == "" {
-		problem = fmt.Errorf("no repository is set; set %s, or default-workspace-repository in the ConfigMap config-defaults", crds.AnnotationCacheRepository)
+		problem = fmt.Errorf("no registry is set for caches; to use one, put the annotation %s on the run, or on the ServiceAccount default",
+			crds.AnnotationCacheRepository)
 	}
 	all := notes.Get[[]cache](p.Notes)
 	for _, c := range listed {

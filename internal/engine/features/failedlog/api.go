@@ -2,12 +2,16 @@ package failedlog
 
 import (
 	"context"
+	"errors"
+	"regexp"
 	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
+	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
@@ -25,6 +29,9 @@ func (k keeper) warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.P
 	return false, nil
 }
 
+// kubeletError matches what the kubelet sends in place of a log, with the status 200, if the container or its file is gone.
+var kubeletError = regexp.MustCompile(`^(unable to retrieve container logs for \S+|failed to try resolving symlinks in path "/.*)\n?$`)
+
 // readTail reads the end of a container's log.
 type readTail struct {
 	Container    string
@@ -35,18 +42,22 @@ func (a readTail) String() string { return "read the log of " + a.Container }
 
 // Perform does not fail, because the run's outcome must not depend on its log.
 func (a readTail) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ error) {
-	tail := logTail{container: a.Container}
+	var text string
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	// The runtime splits long lines into pieces of 16 KiB, and each piece counts as a line.
+	// The runtime splits long lines into pieces of 16 KiB, and each piece counts as a line. So this many lines always fit the limit.
+	const pieces = taskrun.MaxLogBytes / (16<<10 + 1)
 	log, err := call.Body(p.API.Core().Get().MaxRetries(0).Namespace(p.Pod.Namespace).Resource("pods").Name(p.Pod.Name).SubResource("log").
-		Param("container", a.Container).Param("tailLines", strconv.Itoa(maxLines)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
+		Param("container", a.Container).Param("tailLines", strconv.Itoa(pieces)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
+	if err == nil && kubeletError.Match(log) {
+		err = errors.New("the kubelet no longer has it")
+	}
 	if err != nil {
 		p.Warn(runwarning.LogNotKept, "cannot read the log of "+a.Container+": "+err.Error()+"; "+useCollector)
-	} else if tail.text = lastLines(log); tail.text == "" && a.MayBeRotated {
+	} else if text = lastLines(log); text == "" && a.MayBeRotated {
 		p.Warn(runwarning.LogNotKept, "the log of "+a.Container+" is empty; if the step has printed more than 10 MiB, the kubelet has rotated the log, "+
 			"so print less, or raise the kubelet's containerLogMaxSize")
 	}
-	p.Notes.Put(tail)
+	p.Notes.Put(logTails(collect.Merged(notes.Get[logTails](p.Notes), logTails{a.Container: text})))
 	return true, nil
 }

@@ -11,38 +11,43 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/keptlog"
 	"millrace/internal/runwarning"
 )
 
 // These constants limit the part of the log that is kept.
 const (
-	maxLines = 50
-	maxBytes = 4 << 10
+	maxLines     = 50
+	maxBytes     = 4 << 10
+	maxLineBytes = 500
 )
 
 const useCollector = "to keep the log in such cases, use the cluster's log collector"
 
-// A keeper knows which pods hide their secrets.
-type keeper struct{ masks func(*corev1.Pod) bool }
+// A keeper knows which logs hide the task's secrets.
+type keeper struct {
+	masks               func(*corev1.Pod) bool
+	sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool
+}
 
-// TaskRuns attaches the feature to the TaskRun reconciler. It keeps only the log of a pod for which masks is true.
-func TaskRuns(masks func(*corev1.Pod) bool) taskrun.Feature {
-	k := keeper{masks}
+// TaskRuns attaches the feature to the TaskRun reconciler. It keeps logs only of a pod for which masks is true, and a sidecar's log
+// only if sidecarsLackSecrets is true too.
+func TaskRuns(masks func(*corev1.Pod) bool, sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool) taskrun.Feature {
+	k := keeper{masks, sidecarsLackSecrets}
 	return taskrun.Feature{Plan: planner.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
 }
 
-// A logTail is the note of a reconcile that has tried to read the log.
-type logTail struct{ container, text string }
+// logTails is the note of a reconcile that has tried to read logs. It maps each container to the end of its log.
+type logTails map[string]string
 
 func isWanted(run *crds.TaskRun) bool { return run.Annotations[crds.AnnotationKeepFailedLog] == "true" }
 
-// keepLog reads the log before any action of a plan that fails the run, because one of them may delete the pod.
+// keepLog reads the logs before any action of a plan that fails the run, because one of them may delete the pod.
 func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	if !isWanted(pl.Run) || pl.StoreErr != nil {
 		return p
@@ -51,30 +56,46 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	if i < 0 || pl.Run.IsCancelled() && !crds.CancelledByTimeout(pl.Run.Spec.StatusMessage) {
 		return p
 	}
-	withAnnotations := func(annotations map[string]string) planner.Plan {
-		final.Annotations, p.Actions = annotations, slices.Clone(p.Actions)
-		p.Actions[i] = planner.PatchStatus{Status: final}
-		return p
-	}
 	if !pl.OwnsPod() || pl.NodeProblem() != "" {
-		if !slices.ContainsFunc(pl.Run.Status.Steps, func(s crds.StepState) bool { return s.Running != nil || s.Terminated != nil }) {
-			return p
+		if slices.ContainsFunc(pl.Run.Status.Steps, func(s crds.StepState) bool { return s.Running != nil || s.Terminated != nil }) {
+			final = withWarning(final, "the pod is gone or its node does not answer; "+useCollector)
 		}
-		return withAnnotations(runwarning.Add(final.Annotations,
-			runwarning.Warning{Reason: runwarning.LogNotKept, Message: "the pod is gone or its node does not answer; " + useCollector}))
+	} else if k.masks(pl.Pod) {
+		var read *readTail
+		if final, read = k.withLogs(pl, final); read != nil {
+			return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{*read}}
+		}
 	}
-	container := failedContainer(pl.Pod)
-	if container == "" || !k.masks(pl.Pod) {
-		return p
-	}
-	switch tail := notes.Get[logTail](pl.Notes); {
-	case tail.container != container:
-		read := readTail{container, mayBeRotated(final.Steps, container)}
-		return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{read}}
-	case tail.text != "":
-		return withAnnotations(collect.Merged(final.Annotations, map[string]string{crds.StatusFailedLog: tail.text, crds.StatusFailedContainer: container}))
-	}
+	p.Actions = slices.Clone(p.Actions)
+	p.Actions[i] = planner.PatchStatus{Status: final}
 	return p
+}
+
+// withLogs returns the final status with the logs, or else the action that reads one of them.
+func (k keeper) withLogs(pl *planner.Planner, final crds.TaskRunStatus) (crds.TaskRunStatus, *readTail) {
+	step, sidecar := keptlog.Log{Container: failedContainer(pl.Pod)}, keptlog.Log{Container: crashedSidecar(pl.Pod)}
+	if sidecar.Container != "" && !k.sidecarsLackSecrets(pl.Run, pl.Pod) {
+		final = withWarning(final, "the log of "+sidecar.Container+" could show the task's secrets; read it with kubectl logs before the pod is deleted")
+		sidecar.Container = ""
+	}
+	tails := notes.Get[logTails](pl.Notes)
+	for _, log := range []*keptlog.Log{&step, &sidecar} {
+		var wasRead bool
+		if log.Text, wasRead = tails[log.Container]; !wasRead && log.Container != "" {
+			return final, &readTail{log.Container, log == &step && mayBeRotated(final.Steps, log.Container)}
+		}
+	}
+	final.Annotations = keptlog.Add(final.Annotations, step, sidecar)
+	condition, _ := final.Conditions.Get(crds.ConditionSucceeded)
+	if explained := withRunningStep(condition, step); explained.Message != condition.Message {
+		final = pl.WithCondition(final, explained)
+	}
+	return final, nil
+}
+
+func withWarning(s crds.TaskRunStatus, message string) crds.TaskRunStatus {
+	s.Annotations = runwarning.Add(s.Annotations, runwarning.Warning{Reason: runwarning.LogNotKept, Message: message})
+	return s
 }
 
 // mayBeRotated is false for a step that failed at once. The kubelet looks for large logs only every few seconds, and a log is empty
@@ -97,16 +118,33 @@ func failedContainer(pod *corev1.Pod) string {
 	return ""
 }
 
-// lastLines returns the end of a log as valid text. It replaces NUL, which Tekton Results cannot store and a variable cannot hold.
-// Dropping it could join the pieces of a secret.
+// crashedSidecar returns the first sidecar that has exited with an error, or "". A sidecar that was stopped after the steps does not count.
+func crashedSidecar(pod *corev1.Pod) string {
+	const exitOnSIGTERM = 128 + 15
+	for _, c := range pod.Status.ContainerStatuses {
+		exit := c.State.Terminated
+		if strings.HasPrefix(c.Name, layout.SidecarPrefix) && exit != nil && exit.ExitCode != 0 && exit.ExitCode != exitOnSIGTERM {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+// lastLines returns the end of a log as valid text, with long lines shortened. It replaces NUL, which Tekton Results cannot store and a
+// variable cannot hold. Dropping it could join the pieces of a secret.
 func lastLines(log []byte) string {
-	text := strings.ToValidUTF8(strings.ReplaceAll(string(log), "\x00", "\uFFFD"), "\uFFFD")
-	if len(text) <= maxBytes {
-		return text
+	var kept []string
+	size := 0
+	for _, line := range slices.Backward(slices.Collect(strings.Lines(string(log)))) {
+		line = strings.ToValidUTF8(strings.ReplaceAll(line, "\x00", "\uFFFD"), "\uFFFD")
+		if len(line) > maxLineBytes {
+			line = strings.ToValidUTF8(line[:maxLineBytes/2]+" … "+line[len(line)-maxLineBytes/2:], "")
+		}
+		if size += len(line); size > maxBytes || len(kept) == maxLines {
+			break
+		}
+		kept = append(kept, line)
 	}
-	text = strings.ToValidUTF8(text[len(text)-maxBytes:], "")
-	if _, whole, _ := strings.Cut(text, "\n"); len(whole) > maxBytes/2 {
-		return whole
-	}
-	return text
+	slices.Reverse(kept)
+	return strings.Join(kept, "")
 }

@@ -39,7 +39,7 @@ func explain(ctx context.Context, p *pipelinerun.Pass, parent *crds.PipelineRun,
 		cancelled := run.IsCancelled() && !crds.CancelledByTimeout(run.Spec.StatusMessage)
 		if reason := crds.TaskRunReason(run.Succeeded().Reason); run.IsFailed() && reason != crds.TaskRunReasonFailureIgnored &&
 			(!cancelled || reason != crds.TaskRunReasonCancelled) {
-			return []string{taskRunEntry(prefix+labelOf(parent, run, run.Spec.Params), run)}, nil
+			return taskRunEntries(prefix+labelOf(parent, run, run.Spec.Params), run), nil
 		}
 	case *crds.PipelineRun:
 		if !run.IsFailed() || run.UID == p.Run.UID {

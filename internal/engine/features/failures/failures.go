@@ -8,10 +8,8 @@ package failures
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,13 +24,16 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/rerunplan"
+	"millrace/internal/keptlog"
 )
 
 // These constants keep the text small enough for a notification.
 const (
 	maxBytes     = 8 << 10
 	maxLineRunes = 500
-	maxLogLines  = 5
+	maxLines     = 100 // the logs are shortened to stay within it
+	maxLogLines  = 40
+	minLogLines  = 5
 )
 
 // causeResult names a pseudo-result of a failed child, which holds its part of the text. No variable reference can contain this name.
@@ -101,23 +102,28 @@ func entriesOf(d *dag.DAG, t *dag.Task) (entries []string) {
 	return entries
 }
 
+const logIndent = "\n  | "
+
 // entry returns one line, and then the indented lines of the log.
 func entry(task, reason, message string, log ...string) string {
 	heading := oneLine(strings.TrimSuffix(task+": "+cmp.Or(reason, "Failed")+": "+message, ": "))
-	return strings.Join(append([]string{heading}, collect.Map(log[max(0, len(log)-maxLogLines):], oneLine)...), "\n  | ")
+	return strings.Join(append([]string{heading}, collect.Map(log, oneLine)...), logIndent)
 }
 
-// oneLine replaces control characters, so that a message cannot start another entry.
-func oneLine(text string) string {
-	return fmt.Sprintf("%.*s", maxLineRunes, strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
-			return ' '
-		}
-		return r
-	}, text))
-}
+// oneLine keeps a message from starting another entry.
+func oneLine(text string) string { return fmt.Sprintf("%.*s", maxLineRunes, keptlog.OneLine(text)) }
 
+// joinWithinLimit shortens the logs before it leaves out any failure.
 func joinWithinLimit(entries []string) string {
+	for logLines := maxLogLines; logLines >= minLogLines; logLines /= 2 {
+		entries = collect.Map(entries, func(entry string) string {
+			lines := strings.Split(entry, logIndent)
+			return strings.Join(slices.Delete(lines, 1, max(1, len(lines)-logLines)), logIndent)
+		})
+		if text := strings.Join(entries, "\n"); len(text) <= maxBytes && strings.Count(text, "\n") < maxLines {
+			return text
+		}
+	}
 	text := entries[0]
 	for i, next := range entries[1:] {
 		if len(text)+len(next) >= maxBytes {
@@ -128,14 +134,15 @@ func joinWithinLimit(entries []string) string {
 	return text
 }
 
-// colourCode matches only what masking looks past, so removing it cannot join the pieces of a secret.
-var colourCode = regexp.MustCompile("\x1b\\[[0-9;]{0,60}[A-Za-z]")
-
-// taskRunEntry describes a failed TaskRun, with the end of its log if that was kept.
-func taskRunEntry(label string, run *crds.TaskRun) string {
-	plain := colourCode.ReplaceAllString(run.Status.Annotations[crds.StatusFailedLog], "")
-	log := strings.FieldsFunc(plain, func(r rune) bool { return r == '\n' || r == '\r' })
-	return entry(label, run.Succeeded().Reason, run.Succeeded().Message, log...)
+// taskRunEntries describes a failed TaskRun, with the ends of the logs that were kept.
+func taskRunEntries(label string, run *crds.TaskRun) []string {
+	step, sidecar := keptlog.Of(run.Status.Annotations)
+	entries := []string{entry(label, run.Succeeded().Reason, run.Succeeded().Message, step.PlainLines()...)}
+	if sidecar.Text != "" {
+		crashed := fmt.Sprintf("%q has crashed", sidecar.Container)
+		entries = append(entries, entry(label, string(crds.TaskRunReasonSidecarFailed), crashed, sidecar.PlainLines()...))
+	}
+	return entries
 }
 
 // labelOf names a child by its pipeline task, and by its combination if that task has a matrix, as in test[os=linux].

@@ -10,6 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/planner"
 	taskplanner "millrace/internal/engine/taskrun/planner"
+	"millrace/internal/keptlog"
 	"millrace/test/util/require"
 )
 
@@ -21,6 +22,21 @@ func TestListIsShortAndAMessageCannotStartAnEntry(t *testing.T) {
 	if got, want := joinWithinLimit(slices.Repeat([]string{long}, 256)), strings.Repeat(long+"\n", 16)+"(and 240 more)"; got != want {
 		t.Errorf("got %q, want 16 entries of 500 characters, and the number of the others", got)
 	}
+}
+
+func TestLogsAreShortenedBeforeAFailureIsLeftOut(t *testing.T) {
+	failure := entry("a", "Failed", "", append(slices.Repeat([]string{"ok"}, 49), "last")...)
+	for failures, wantLines := range map[int]int{1: 40, 2: 40, 3: 20, 9: 10, 10: 5, 30: 5} {
+		one := "a: Failed" + strings.Repeat("\n  | ok", wantLines-1) + "\n  | last"
+		require.Equal(t, joinWithinLimit(slices.Repeat([]string{failure}, failures)), strings.Join(slices.Repeat([]string{one}, failures), "\n"))
+	}
+}
+
+func TestListHasThePlainLogsOfTheStepAndOfACrashedSidecar(t *testing.T) {
+	run := new(crds.TaskRun)
+	run.Status.Annotations = keptlog.Add(nil,
+		keptlog.Log{Container: "step-s", Text: "\x1b[31mrefused\x1b[0m\n\n \n"}, keptlog.Log{Container: "sidecar-db", Text: "FATAL\n"})
+	require.Equal(t, taskRunEntries("a", run), []string{"a: Failed\n  | refused", "a: SidecarFailed: \"sidecar-db\" has crashed\n  | FATAL"})
 }
 
 func TestListNeverMakesAFinallyTaskTooLarge(t *testing.T) {

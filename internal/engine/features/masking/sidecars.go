@@ -3,6 +3,7 @@ package masking
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -44,4 +45,18 @@ func withFilter(c corev1.Container, filter pod.StepAddition) corev1.Container {
 	programs := corev1.VolumeMount{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}
 	c.VolumeMounts = pod.AppendNew(slices.Concat(c.VolumeMounts, filter.Mounts), programs)
 	return c
+}
+
+// SidecarsLackSecrets reports whether a sidecar's log cannot show a secret of the task. A sidecar does not mask what a step sends to it,
+// so the steps count too. The ServiceAccount's token and logins do not count, because tools send each only to its own server.
+func SidecarsLackSecrets(run *crds.TaskRun, p *corev1.Pod) bool {
+	hasVariable := slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), func(c corev1.Container) bool {
+		env, from := copySecretVariables(c)
+		return len(env)+len(from) > 0
+	})
+	hasVolume := slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
+		return pod.HoldsSecrets(v) && !strings.HasPrefix(v.Name, layout.VolumePrefix) && !strings.HasPrefix(v.Name, "kube-api-access-")
+	})
+	spec := run.Status.TaskSpec
+	return !hasVariable && !hasVolume && len(passedSecrets(run)) == 0 && spec != nil && !slices.ContainsFunc(spec.Steps, registersSecrets)
 }
