@@ -20,6 +20,7 @@ import (
 	"millrace/internal/cli/cmd/deleteruns"
 	"millrace/internal/cli/cmd/describe"
 	"millrace/internal/cli/cmd/download"
+	"millrace/internal/cli/cmd/initrepo"
 	"millrace/internal/cli/cmd/lint"
 	"millrace/internal/cli/cmd/list"
 	"millrace/internal/cli/cmd/logs"
@@ -55,6 +56,7 @@ func (a App) rootCommand(streams command.Streams) *cobra.Command {
 		deleteruns.New(streams),
 		describe.New(streams),
 		download.New(streams),
+		initrepo.New(streams),
 		lint.New(streams),
 		list.New(streams),
 		logs.New(streams),

@@ -44,7 +44,7 @@ func checkProjectChoice(in *lint.Inputs, source Source) error {
 	case len(found) > 0:
 		return nil
 	}
-	message := "the project has no PipelineRun, TaskRun, Pipeline or Task; name your YAML files with -f"
+	message := "the project has no PipelineRun, TaskRun, Pipeline or Task; write one with millrace init, or name your YAML files with -f"
 	if choice != "" && len(runnable) > 0 {
 		message = fmt.Sprintf("the project has no run named %q; %s", choice, adviseOnChoice(in, runnable, choice))
 	}

@@ -12,6 +12,16 @@ import (
 
 var tektonKindPattern = regexp.MustCompile(`kind["']?\s*:\s*["']?(Task|Pipeline|StepAction|CustomRun|ResolutionRequest|VerificationPolicy)`)
 
+// SeeWorkflowGuide ends a message about a workflow of GitHub Actions.
+const SeeWorkflowGuide = "see docs/guides/github-actions.md in Millrace's manual"
+
+var workflowPattern = regexp.MustCompile(`(?ms)^jobs:.*^\s+(runs-on|uses):`)
+
+// isWorkflow reports whether text is a workflow of GitHub Actions.
+func isWorkflow(text []byte) bool {
+	return bytes.Contains(text, []byte("jobs:")) && workflowPattern.Match(text)
+}
+
 // mayBeTekton reports whether text is worth parsing. Either the group or the kind is enough, so that
 // a typo in one of them does not hide an object.
 func mayBeTekton(text []byte) bool {

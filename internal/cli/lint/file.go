@@ -31,6 +31,7 @@ type file struct {
 	directories  []string // the absolute path of the file's directory, split into its elements
 	overrideRank int      // the file's position in Config.Overrides, from 1; 0 for other files
 	resolved     bool     // a resolver or Pipelines-as-Code reads the file, so kubectl need not accept it
+	isWorkflow   bool     // of GitHub Actions
 	disabled     map[Rule]bool
 	documents    []*document // only those that have objects
 	objects      []*Object
@@ -165,6 +166,7 @@ func (f *file) readText(from io.Reader) ([]byte, error) {
 	from = utf8text.NewReader(from)
 	_, err := buffer.ReadFrom(io.LimitReader(from, maxFileSize+1))
 	text := buffer.Bytes()
+	f.isWorkflow = isWorkflow(text)
 	switch {
 	case err != nil:
 		return nil, err

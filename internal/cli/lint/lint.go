@@ -58,6 +58,9 @@ type Inputs struct {
 	Unidentified []Unidentified
 	// ConfigData holds the ConfigMaps and Secrets of the files that the caller names. They are not checked.
 	ConfigData []unstructured.Unstructured
+	// Workflows names the workflows of GitHub Actions that the user may take for Tekton's files. That leaves out those in .github, if
+	// the search of a directory has found Tekton objects too.
+	Workflows []string
 
 	index *objectIndex
 }
@@ -120,6 +123,9 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 		in.Report.Findings = append(in.Report.Findings, f.findings...)
 		in.Unidentified = append(in.Unidentified, f.unidentified...)
 		in.ConfigData = append(in.ConfigData, f.configData...)
+		if f.isWorkflow && len(f.objects) == 0 && (len(all) == 0 || f.namedByUser || !slices.Contains(f.directories, ".github")) {
+			in.Workflows = append(in.Workflows, f.name)
+		}
 	}
 	for _, f := range in.Report.Findings {
 		if f.Severity == Error {

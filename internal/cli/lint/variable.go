@@ -31,7 +31,8 @@ func (o *Object) scanValue(value any, at *field.Path) {
 		if m := foreignVariable.FindStringSubmatch(value); m != nil {
 			o.report(ruleUnknownVariable, Warning, at.String(), fmt.Sprintf("%s is not a variable, so it is not replaced: did you mean $(%s)?", m[0], m[1]))
 		} else if expression := gitHubExpression.FindString(value); expression != "" {
-			o.report(ruleUnknownVariable, Warning, at.String(), expression+" is not replaced outside GitHub Actions: use a param, or a Secret in env")
+			o.report(ruleUnknownVariable, Warning, at.String(),
+				expression+" is not replaced outside GitHub Actions: use a param, or a Secret in env; "+SeeWorkflowGuide)
 		}
 		reference.Each(value, func(name string) {
 			o.recordParam(name)

@@ -137,6 +137,7 @@ func (e *embedder) checkPlaceholders() (err error) {
 			}
 		}
 	}
+	e.keepPlaceholdersOfOwnGroup()
 	_, missing := e.Definitions.Unmask(jsonOf(e.plan.Run))
 	for _, name := range missing {
 		advice := placeholderAdvice(name)
@@ -146,6 +147,15 @@ func (e *embedder) checkPlaceholders() (err error) {
 		err = errors.Join(err, fmt.Errorf("the placeholder {{ %s }} has no value; %s", name, advice))
 	}
 	return err
+}
+
+// keepPlaceholdersOfOwnGroup leaves placeholders unfilled in a concurrency group that contains the generated name of the user's branch.
+// No run for the server's branches is in that group, whatever their values.
+func (e *embedder) keepPlaceholdersOfOwnGroup() {
+	annotations := e.plan.Run.GetAnnotations()
+	if group := annotations[crds.AnnotationConcurrencyGroup]; e.WorkingTree != nil && strings.Contains(group, e.WorkingTree.Checkout.LocalBranch()) {
+		annotations[crds.AnnotationConcurrencyGroup], _ = e.Definitions.Unmask(group)
+	}
 }
 
 func placeholderAdvice(name string) string {

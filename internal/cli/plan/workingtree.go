@@ -75,7 +75,25 @@ func useWorkingTree(in *Input, plan *Plan) error {
 	if err != nil {
 		return err
 	}
+	p.leaveOutComment()
 	return p.checkRemainingTasks()
+}
+
+// leaveOutComment leaves out a finally task that only prints the failures for Pipelines-as-Code to quote. The summary shows them anyway.
+func (p *planner) leaveOutComment() {
+	if p.pipeline == nil || len(p.args.Only) > 0 || len(p.tasksLeftOut) == 0 {
+		return
+	}
+	for _, t := range p.tasks {
+		i := slices.IndexFunc(p.pipeline.Finally, func(task crds.PipelineTask) bool { return task.Name == path.Join(t.path...) && task.TaskSpec != nil })
+		if i < 0 || t.spec == nil || len(t.mounts) > 0 {
+			continue
+		}
+		isQuoted := p.pipeline.Finally[i].TaskSpec.Metadata.Annotations[crds.AnnotationStepFailureReason] == string(crds.TaskRunReasonFailed)
+		if isQuoted && mentions(t.spec, crds.AnnotationFailures) && !slices.ContainsFunc(t.scripts(), func(s *script) bool { return s.doesMore }) {
+			p.tasksLeftOut[t.path[0]] = true
+		}
+	}
 }
 
 // replace leaves out f, and uploads the working tree to its destination.

@@ -83,10 +83,10 @@ internal/engine/features/caches: [crds, internal/api/validation, internal/base/b
   internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call, test/util/fixture,
   test/util/require]
 internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/runwarning, reconcile/call]
+  internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/keptlog, internal/runwarning, reconcile/call]
 internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/runwarning, reconcile/call, test/util/require]
+  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/keptlog, internal/runwarning, reconcile/call, test/util/require]
 internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/engine/pipelinerun,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/resolution, internal/engine/taskrun,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/timing,
@@ -233,12 +233,12 @@ test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
 internal/cli: [crds, fifo, handler, indexer, internal/base/secretmarks, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
-  internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download, internal/cli/cmd/lint,
-  internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight, internal/cli/cmd/prune, internal/cli/cmd/rerun,
-  internal/cli/cmd/resources, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why, internal/cli/command, internal/cli/describe,
-  internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec, internal/controller/config, internal/controller/inspect,
-  internal/controller/manager, internal/controller/runs, reconcile, reflector, test/simulation/apiserver, test/util/filetest, test/util/golden,
-  test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
+  internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download,
+  internal/cli/cmd/initrepo, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight,
+  internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why,
+  internal/cli/command, internal/cli/describe, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec,
+  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
+  test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
@@ -252,6 +252,7 @@ internal/cli/cmd/deleteruns: [crds, internal/base/collect, internal/cli/cluster,
   internal/cli/sleep]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
+internal/cli/cmd/initrepo: [internal/base/collect, internal/cli/command, internal/cli/git, internal/cli/lint, internal/cli/worktree]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
   internal/controller/settings]
 internal/cli/cmd/list: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runlist, internal/cli/sleep,
@@ -277,8 +278,8 @@ internal/cli/definitions: [crds, internal/api/reference, internal/api/validation
   internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
   internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep,
-  internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/origin, internal/retrymemory, internal/runwarning,
-  internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+  internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/keptlog, internal/origin, internal/retrymemory,
+  internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
@@ -387,6 +388,7 @@ internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, tes
 internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
   internal/base/pac, internal/base/secretmarks, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   test/util/require]
+internal/keptlog: [crds, internal/base/collect]
 internal/runwarning: [crds, internal/base/collect, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.

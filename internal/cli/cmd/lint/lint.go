@@ -51,6 +51,10 @@ func New(streams command.Streams) *cobra.Command {
 			if report.Objects+report.Errors == 0 {
 				streams.Println("millrace: warning: found no Tekton objects")
 			}
+			if len(in.Workflows) > 0 {
+				streams.Printf("millrace: note: %s is a workflow of GitHub Actions, which Millrace does not run; to port it, %s\n",
+					in.Workflows[0], lint.SeeWorkflowGuide)
+			}
 			if err := printFindings(streams.Out, format, report); err != nil {
 				return err
 			}
