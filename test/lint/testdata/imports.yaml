@@ -78,10 +78,10 @@ internal/engine/features: [crds, internal/engine/features/caches, internal/engin
   internal/engine/features/prestart, internal/engine/features/registryworkspaces, internal/engine/features/rerun, internal/engine/features/reserve,
   internal/engine/features/restores, internal/engine/features/takeover, internal/engine/features/usage, internal/engine/pipelinerun, internal/engine/taskrun]
 internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect, internal/base/notes,
-  internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
-  internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call, test/util/fixture,
-  test/util/require]
+  internal/buildcache, internal/engine/features/masking, internal/engine/namespacedefaults, internal/engine/rejection, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call,
+  test/util/fixture, test/util/require]
 internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/keptlog, internal/runwarning, reconcile/call]
 internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
@@ -428,7 +428,7 @@ test/oracle: [crds, fifo, indexer, reflector, test/simulation/apiserver, test/ut
 test/parity: [crds, internal/api/validation, internal/cli/lint, internal/controller/webhook, test/differential, test/simulation/apiserver,
   test/simulation/kubelet, test/simulation/schedule, test/util/testcluster]
 test/publish: []
-test/pullrequests: [test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
+test/pullrequests: [test/util/filetest, test/util/fixture, test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
 test/differential: [internal/api/validation, internal/controller/webhook]

@@ -19,6 +19,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/buildcache"
+	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/origin"
 	"millrace/internal/runwarning"
@@ -27,7 +28,8 @@ import (
 
 // observe decides what the next pod restores. It reads from the API server, which has what the previous task saved.
 func observe(ctx context.Context, p *taskrun.Pass) error {
-	annotations := collect.Merged(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run.Annotations)
+	inherited := namespacedefaults.Fill(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run, p.Defaults) // the run gets these with its first pod
+	annotations := collect.Merged(inherited, p.Run.Annotations)
 	listed, err := cachespec.Parse(annotations[crds.AnnotationCache])
 	if err != nil {
 		p.Notes.Put([]cache{{Use: buildcache.Use{Job: cachespec.Job{Name: crds.AnnotationCache}}, Problem: err}})
