@@ -26,6 +26,13 @@ const (
 	Prefix = "pipelinesascode.tekton.dev/"
 )
 
+// ProgressKeys returns the labels and annotations that PAC writes after it has created the run, while the run's first tasks start.
+func ProgressKeys() []string {
+	return []string{
+		State, Prefix + "log-url", Prefix + "check-run-id", Prefix + "secret-created", Prefix + "scm-reporting-plr-started", Prefix + "execution-order",
+	}
+}
+
 // GitSecretPrefix starts every name in the annotation GitSecret.
 const GitSecretPrefix = "pac-gitauth-" //nolint:gosec // a name, not a credential
 

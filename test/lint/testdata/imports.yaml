@@ -179,7 +179,7 @@ internal/engine/taskrun/transfer: [crds, internal/engine/taskrun/layout, interna
 internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
 internal/engine/taskrun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
 internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/reference, internal/api/validation, internal/base/kubeletvars,
-  internal/base/mounted, internal/base/notes, internal/base/secretmarks, internal/engine/childname, internal/engine/pipelinerun,
+  internal/base/mounted, internal/base/notes, internal/base/pac, internal/base/secretmarks, internal/engine/childname, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
   internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/timing,

@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/pac"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 )
@@ -30,14 +31,16 @@ func lateValuesMount() corev1.VolumeMount {
 }
 
 // lateLabels returns the labels in which a pod may differ from its prediction. Adoption sets them.
-func lateLabels() []string { return []string{crds.LabelTaskRunUID, crds.LabelWaiting} }
+func lateLabels() []string {
+	return append(pac.ProgressKeys(), crds.LabelTaskRunUID, crds.LabelWaiting)
+}
 
 // lateAnnotations is like lateLabels, for annotations.
 func lateAnnotations() []string {
-	return []string{
+	return append(pac.ProgressKeys(),
 		crds.AnnotationReady, crds.AnnotationPodHash, crds.AnnotationLateValues, "tekton.dev/taskrunSpanContext", "tekton.dev/pipelinerunSpanContext",
 		crds.AnnotationFailures, crds.AnnotationCreatedAt, crds.AnnotationPodInputs,
-	}
+	)
 }
 
 // asWaitingPod converts the pod of a predicted TaskRun into a pod whose steps wait for adoption. It returns nil if the task cannot have one.
