@@ -42,15 +42,6 @@ func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	}
 }
 
-// The test runs the commands that need no Pipelines-as-Code. Package test/pullrequests plays the same example with it.
-func TestPullRequestGuideRunsLocally(t *testing.T) {
-	t.Parallel()
-	shell := newPageShell(t, program(t), "GIT_TOKEN=canary")
-	shell.run(`git init --quiet --initial-branch=main; git remote add origin https://git.example.com/team/app.git
-git -c user.name=test -c user.email=test@example.com commit --quiet --allow-empty --message=test`)
-	shell.follow("guides/pull-requests.md")
-}
-
 // triggerTemplateRun returns the first resource of the TriggerTemplate in a file, as JSON.
 func triggerTemplateRun(t *testing.T, file string) string {
 	t.Helper()

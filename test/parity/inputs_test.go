@@ -19,11 +19,12 @@ import (
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
 	const starters = "internal/cli/cmd/initrepo/starters" // only Pipelines-as-Code and millrace run can fill in their placeholders
+	skipped := []string{"bench", "crds", "devcluster", "dist", "internal/api", starters}
 	check(t, fs.WalkDir(os.DirFS(fromRoot(".")), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && path != "." && (path[0] == '.' || slices.Contains([]string{"bench", "crds", "devcluster", "dist", "internal/api", starters}, path)):
+		case entry.IsDir() && path != "." && (path[0] == '.' || slices.Contains(skipped, path)):
 			return fs.SkipDir
 		case strings.HasSuffix(path, ".yaml") && slices.ContainsFunc(kindsIn(t, path), isRunKind):
 			files = append(files, path)

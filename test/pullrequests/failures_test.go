@@ -3,118 +3,131 @@
 package pullrequests
 
 import (
-	"fmt"
+	"html"
+	"regexp"
 	"strings"
 	"testing"
 
 	"millrace/test/util/require"
+	"millrace/test/util/testimage"
 )
 
-// explained holds the annotations with which the guide's example explains a failure.
-const explained = `millrace.dev/keep-failed-log: "true", millrace.dev/step-failure-reason: Failed, `
+// starterWith returns the script starter, with edits to its task "test". Each pair of edits replaces a text in that task.
+func starterWith(t *testing.T, edits ...string) string {
+	t.Helper()
+	before, task, _ := strings.Cut(starter(t, "script"), "    - name: test\n")
+	task, after, _ := strings.Cut(task, "\n\n")
+	return before + "    - name: test\n" + strings.NewReplacer(edits...).Replace(task) + "\n\n" + after
+}
 
-func TestCommentAndDescribeNameTheCause(t *testing.T) {
-	const fail = printToken + "; echo FAIL login; exit 1"
-	inStep := func(fields string) string { return strings.Replace(task("a", withToken), "image: busybox", fields, 1) }
-	_, finally, _ := strings.Cut(require.ReadFile(t, "../../examples/pull-request.yaml"), "\n    finally:")
+func TestStartersCommentNamesTheCause(t *testing.T) {
+	const (
+		image, command, field, steps = "image: docker.io/library/busybox", "sh -e test.sh", "runAfter: [fetch-source]", "        steps:"
+		inStep, inTask, nextTask     = "\n          ", "\n      ", "\n    - "
+		fail                         = "echo FAIL login; exit 1"
+	)
+	otherTask := func(fields, script string) string {
+		return command + nextTask + `{name: other, ` + fields +
+			`taskSpec: {stepTemplate: *restricted, steps: [{name: s, image: busybox, script: "` + script + `"}]}}`
+	}
+	testimage.LoadGit(t)
 	for name, c := range map[string]struct {
-		annotations, tasks, script string
-		comment, describe          []string
+		file, script      string
+		comment, describe []string
 	}{
-		"test": {"", task("a", withToken), fail, []string{"<b>a</b>", "token ***", "FAIL login"}, []string{"a failed in step s", "token ***", "FAIL login"}},
+		"test": {starterWith(t), fail, []string{"test: StepFailed", "FAIL login"}, []string{"test failed in step test", "FAIL login"}},
+		"token": {
+			starterWith(t, "{name: source}", "{name: source}, {name: git-auth}", "readOnly: true}", "readOnly: true}, {name: git-auth}"),
+			`echo "token $(cat /workspace/git-auth/git-provider-token)"; exit 1`, []string{"token ***"}, []string{"token ***"},
+		},
 		"OOM kill": {
-			"", inStep("image: busybox, computeResources: {limits: {memory: 64Mi}}"), printToken + "; dd if=/dev/zero of=/dev/null bs=200M count=1",
-			[]string{"a: StepOOM", "OOMKilled"}, []string{"StepOOM", "at least 64Mi", "token ***"},
+			starterWith(t, image, image+inStep+"computeResources: {limits: {memory: 64Mi}}"), "dd if=/dev/zero of=/dev/null bs=200M count=1",
+			[]string{"test: StepOOM", "OOMKilled"}, []string{"StepOOM", "out of memory"},
 		},
-		"timeout": {
-			"", task("a", withToken+"timeout: 60s"), printToken + "; echo waiting for db; sleep 999",
-			[]string{"<b>a</b>", "TaskRunTimeout", "1m0s"}, []string{"TaskRunTimeout", "waiting for db"},
+		"task's timeout": {
+			starterWith(t, field, field+inTask+"timeout: 45s"), "echo waiting for '<db>'; sleep 999",
+			[]string{"TaskRunTimeout", "45s", `step "test"`, "waiting for <db>"}, []string{"TaskRunTimeout", "waiting for <db>"},
 		},
-		"image pull": {"", inStep("image: no-such-image"), "", []string{"no-such-image"}, []string{"TaskRunImagePullFailed", "no-such-image"}},
+		"pipeline's timeout": {
+			strings.Replace(starterWith(t), "tasks: 30m", "tasks: 1m", 1), "echo waiting for db; sleep 999",
+			[]string{"has timed out", `step "test"`, "waiting for db"}, []string{"waiting for db"},
+		},
+		"Secret that never comes": {
+			strings.Replace(starterWith(t, steps, "        volumes: [{name: v, secret: {secretName: absent}}]\n"+steps,
+				image, image+inStep+"volumeMounts: [{name: v, mountPath: /v}]"), "tasks: 30m", "tasks: 1m", 1), "",
+			[]string{"has timed out", `secret "absent" not found`}, []string{"absent"},
+		},
+		"bad image": {starterWith(t, image, "image: Not/An:Image"), "", []string{"Not/An:Image"}, []string{"Not/An:Image"}},
 		"missing result": {
-			"", task("a", withToken) + ", " + task("b", "params: [{name: in, value: $(tasks.a.results.out)}]"), printToken,
-			[]string{"b: PipelineValidationFailed", "out"}, []string{"result", "out"},
+			starterWith(t, steps, "        results: [{name: version}]\n"+steps,
+				command, otherTask("params: [{name: in, value: $(tasks.test.results.version)}], ", "true")), "",
+			[]string{"other: PipelineValidationFailed", "version"}, []string{"result", "version"},
 		},
-		"matrix": {
-			"", task("a", withToken+"matrix: {params: [{name: in, value: [x1, x2]}]}"), "test $IN = x2 || exit 0; " + fail,
-			[]string{"FAIL login"}, []string{"x2", "FAIL login"},
+		"missing Secret in env": {
+			starterWith(t, image, image+inStep+"env: [{name: T, valueFrom: {secretKeyRef: {name: absent, key: token}}}]"), "",
+			[]string{`secret "absent" not found`}, []string{"absent"},
+		},
+		"one combination": {
+			starterWith(t, field, field+inTask+"matrix: {params: [{name: os, value: [linux, windows]}]}",
+				steps, "        params: [{name: os}]\n"+steps, image, image+inStep+"env: [{name: OS, value: $(params.os)}]"),
+			"test $OS = windows || exit 0; " + fail, []string{"test[os=windows]: StepFailed", "FAIL login"}, []string{"os=windows", "FAIL login"},
+		},
+		"two tasks": {
+			starterWith(t, command, otherTask(field+", ", "echo unused variable; exit 1")), fail,
+			[]string{"test: StepFailed", "FAIL login", "other: StepFailed", "unused variable"}, []string{"FAIL login", "unused variable"},
 		},
 		"nested pipeline": {
-			"", "{name: outer, " + withToken + "pipelineSpec: {workspaces: [{name: source}, {name: auth}], tasks: [" + task("a", withToken) + "]}}", fail,
-			[]string{"outer/a: Failed", "FAIL login"}, []string{"outer", "FAIL login"},
+			starterWith(t, command, command+nextTask+`{name: outer, pipelineSpec: {tasks: [{name: a, taskSpec: {stepTemplate: *restricted,
+        steps: [{name: s, image: busybox, script: "`+fail+`"}]}}]}}`), "", []string{"outer/a: StepFailed", "FAIL login"}, []string{"outer", "FAIL login"},
 		},
-		"fail fast": {
-			failFast, task("slow", "") + ", " + task("a", withToken), fail,
-			[]string{"<b>a</b>", "FAIL login"}, []string{"a failed in step s", "FAIL login"},
+		"50,000 lines":  {starterWith(t), "seq 50000; " + fail, []string{"50000", "FAIL login"}, []string{"FAIL login"}},
+		"one huge line": {starterWith(t), `echo FAIL login; head -c 2000000 /dev/zero | tr '\0' x; exit 1`, []string{"FAIL login"}, []string{"FAIL login"}},
+		"markup": {
+			starterWith(t), `printf '\033[31mFAIL\033[0m it\n</pre></td>\n\n# Heading\n@stranger see #1\nwant <nil>, got &amp;\n'; exit 1`,
+			[]string{"| FAIL it\n  | </pre></td>\n  | # Heading\n  | @stranger see #1\n  | want <nil>, got &amp;"}, []string{"want <nil>"},
+		},
+		"sidecar's crash": {
+			starterWith(t, steps, `        sidecars: [{name: db, image: busybox, script: "echo FATAL no password; exit 3",
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]`+"\n"+steps), "sleep 3; echo connection refused; exit 1",
+			[]string{"sidecar-db", "FATAL no password", "connection refused"}, []string{"FATAL no password", "connection refused"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := scenario(t, "slow")
-			p.script("a", c.script)
-			p.expectCheck(p.open(pipelineRun(explained+c.annotations, c.tasks)+"    finally:"+finally), "pending failure")
-			p.expectSnippet(c.comment...)
+			t.Parallel()
+			p := newProject(t, "starter-")
+			p.owner.call("PATCH", p.api, object{"private": false}, nil) // so that a mention could notify the stranger
+			commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": c.file, "test.sh": c.script + "\n"})
+			p.propose(p.owner)
+			p.expectCheck(commit, "pending failure")
+			shown := p.shownSnippet()
+			t.Log(shown)
+			require.Contains(t, shown, c.comment...)
+			var notifications []object
+			login(t, "stranger", "all").call("GET", p.api+"/notifications", nil, &notifications)
+			require.Equal(t, len(notifications), 0)
+
 			p.kubectl("delete", "pods", "--all")
 			described := p.millrace("describe", "--last")()
-			t.Log(p.expectComment("Task Statuses"), described)
 			require.Contains(t, described, c.describe...)
 			require.Equal(t, strings.Contains(described+p.kubectl("get", "pipelineruns,taskruns,events", "-o", "yaml"), p.token), false)
 		})
 	}
 }
 
-// recipe returns the code block of the guide that contains the text.
-func recipe(t *testing.T, text string) string {
-	t.Helper()
-	for i, block := range strings.Split(require.ReadFile(t, "../../docs/guides/pull-requests.md"), "```") {
-		if _, code, _ := strings.Cut(block, "\n"); i%2 == 1 && strings.Contains(code, text) {
-			return code
-		}
-	}
-	t.Fatalf("the guide has no code with %q", text)
-	return ""
+func TestCommentNamesInvalidYAML(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "starter-")
+	p.open(starterWith(t, "      runAfter:", "     runAfter:"))
+	require.Contains(t, p.expectComment("ci.yaml"), "line ")
 }
 
-func TestRecipeSkipsATaskByChangedPath(t *testing.T) {
-	p := scenario(t)
-	when := strings.Replace(strings.ReplaceAll(recipe(t, "files.all"), "\n", "\n      "), "docs/", "manual/", 1)
-	definitions := strings.Replace(pipelineRun(""), "tasks: []", fmt.Sprintf(`tasks:
-    - %s
-    - name: manual
-      taskSpec: {steps: [{image: busybox, script: %q}]}
-      %s`, task("a", ""), fetchScript("manual"), when), 1)
-	p.expectCheck(p.open(definitions), "pending success")
-	p.expectStarted("a")
-	p.expectCheck(p.push(p.owner, map[string]string{"manual/page.md": "text"}), "pending success")
-	p.expectStarted("a", "manual")
-}
+var htmlTag = regexp.MustCompile(`<[^>]*>`)
 
-func TestRecipeRunsEveryNight(t *testing.T) {
-	p := scenario(t)
-	p.owner.call("POST", p.api+"/contents", object{"branch": "main", "files": []object{{"operation": "create", "path": ".tekton/ci.yaml",
-		"content": []byte(p.expand(strings.Replace(pipelineRun(reuse, task("a", "")), "[pull_request]", "[pull_request, incoming]", 1)))}}}, nil)
-	p.kubectl("create", "secret", "generic", "incoming", "--from-literal=secret=0123")
-	p.kubectl("patch", "repository", "app", "--type=merge", "-p", strings.Split(recipe(t, "webhook-url"), "'")[1])
-	p.create(strings.Replace(recipe(t, "CronJob"), "pipelines-as-code-controller.pipelines-as-code:8080", p.webhook, 1)) // a devcluster has no DNS
-
-	// The second night reuses nothing of the first.
-	for _, reasons := range [][]string{{"Succeeded"}, {"Succeeded", "Succeeded"}} {
-		p.kubectl("create", "job", fmt.Sprint("night-", len(reasons)), "--from=cronjob/nightly")
-		p.expectRuns(reasons...)
-		p.expectStarted("a")
-	}
-}
-
-func TestRecipeWaitsForAnApproval(t *testing.T) {
-	p := scenario(t)
-	if p.kubectl("get", "crd", "approvaltasks.openshift-pipelines.org", "--ignore-not-found") == "" {
-		t.Skip("manual-approval-gate is not installed")
-	}
-	approve := strings.ReplaceAll(recipe(t, "ApprovalTask"), "\n", "\n      ")
-	commit := p.open(strings.Replace(pipelineRun(""), "tasks: []", "tasks:\n    - "+task("a", "runAfter: [approve]")+"\n    - "+approve, 1))
-	name := p.expectRuns("Running")[0].Name + "-approve"
-	p.expectField("approvaltasks/"+name, "{.status.state}", "pending")
-	p.expectField("taskruns", "{.items[*].metadata.name}", "")
-	p.kubectl("patch", "approvaltask", name, "--type=json", "-p", `[{"op": "replace", "path": "/spec/approvers/0/input", "value": "approve"}]`)
-	p.expectCheck(commit, "pending success")
-	p.expectStarted("a")
+// shownSnippet returns the failure text of the final comment as a reader sees it, after Gitea has rendered the comment.
+func (p *project) shownSnippet() string {
+	p.t.Helper()
+	var page rendered
+	p.owner.call("POST", "/markdown", object{"Text": p.expectComment("Task Statuses"), "Mode": "comment", "Context": "/owner/" + p.name}, &page)
+	_, snippet, _ := strings.Cut(string(page), "Failure snippet")
+	return html.UnescapeString(htmlTag.ReplaceAllString(snippet, ""))
 }

@@ -20,6 +20,9 @@ import (
 
 type object = map[string]any
 
+// rendered receives a response that is HTML instead of JSON.
+type rendered []byte
+
 var (
 	giteaURL = os.Getenv("GITEA_URL")
 	inNode   = &http.Client{Timeout: patience, Transport: &http.Transport{
@@ -76,6 +79,10 @@ func (u user) try(method, path string, body object, result any) error {
 	}
 	if err != nil || result == nil {
 		return err
+	}
+	if page, ok := result.(*rendered); ok {
+		*page = text
+		return nil
 	}
 	return json.Unmarshal(text, result)
 }

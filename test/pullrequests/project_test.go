@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log"
 	"maps"
 	"net"
 	"net/http"
@@ -22,6 +23,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-containerregistry/pkg/registry"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/test/util/require"
@@ -64,6 +66,7 @@ type run struct {
 }
 
 // newProject connects a private repository as docs/guides/pull-requests.md describes. run.sh requires masking for the prefix "masked-".
+// Only with the prefix "starter-" does the namespace get the guide's Pod Security level and registry.
 func newProject(t *testing.T, prefix string) *project {
 	t.Helper()
 	p := &project{t: t, cluster: testcluster.FromEnv(t), owner: login(t, "owner", "all"), scripts: map[string]string{}}
@@ -74,16 +77,30 @@ func newProject(t *testing.T, prefix string) *project {
 	require.NoError(t, err)
 	p.webhook = net.JoinHostPort(controller, "8082")
 	secret := rand.Text()
-	p.create(fmt.Sprintf(`{apiVersion: v1, kind: Secret, metadata: {name: git-server}, stringData: {provider.token: %q, webhook.secret: %q}}
----
-{apiVersion: pipelinesascode.tekton.dev/v1alpha1, kind: Repository, metadata: {name: app}, spec: {url: "%s/owner/%s",
-  git_provider: {type: gitea, url: %[3]q, secret: {name: git-server}, webhook_secret: {name: git-server}}}}`, p.token, secret, giteaURL, p.name))
+	p.applyNamespace(secret, prefix == "starter-")
 	p.owner.call("POST", "/user/repos", object{"name": p.name, "private": true, "auto_init": true, "default_branch": "main"}, nil)
 	p.owner.call("POST", p.api+"/hooks", object{"type": "gitea", "active": true, "events": []string{"push", "pull_request", "issue_comment"},
 		"config": object{"url": "http://" + p.webhook, "content_type": "json", "secret": secret}}, nil)
 	p.watchRuns()
 	t.Cleanup(p.audit)
 	return p
+}
+
+// applyNamespace runs the guide's command that creates the namespace's objects. Unless whole is set, it applies only those for the git server.
+func (p *project) applyNamespace(webhookSecret string, whole bool) {
+	p.t.Helper()
+	script, _, _ := strings.Cut(recipe(p.t, "kind: Repository"), "kubectl config")
+	if !whole {
+		command, objects, _ := strings.Cut(script, "<<EOF\n")
+		script = command + "<<EOF\n" + objects[strings.LastIndex(objects, "apiVersion: v1\nkind: Secret"):]
+	}
+	caches := serve(p.t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))
+	cmd := exec.CommandContext(p.t.Context(), "bash", "-ec", script)
+	cmd.Env = append(os.Environ(), "NAMESPACE="+p.name, "REPOSITORY="+giteaURL+"/owner/"+p.name, "GIT_TOKEN="+p.token, "WEBHOOK_SECRET="+webhookSecret,
+		"CACHES="+caches+"/caches", "REGISTRY_USER=robot", "REGISTRY_PASSWORD="+rand.Text())
+	if out, err := cmd.CombinedOutput(); err != nil {
+		p.t.Fatalf("%v: %s", err, out)
+	}
 }
 
 // serve starts a server that pods can reach, and returns its address.

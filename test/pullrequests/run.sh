@@ -22,7 +22,7 @@ system patch configmap config-defaults --patch '{"data": {"workspace-plain-http"
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
 system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
-kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "20"}}' >/dev/null
+kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "500"}}' >/dev/null
 system set env deployment/millrace-controller PRUNE_INTERVAL=5s
 system rollout status deployment/millrace-controller --timeout=5m
 

@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/registry"
 
 	"millrace/test/util/require"
-	"millrace/test/util/testimage"
 )
 
 // Annotations for [pipelineRun].
@@ -74,21 +73,6 @@ func scenario(t *testing.T, held ...string) *project {
 		p.script(task, hold)
 	}
 	return p
-}
-
-func TestGuideExampleFailsAndPassesOnRetest(t *testing.T) {
-	t.Parallel()
-	testimage.LoadGit(t)
-	p := newProject(t, "masked-")
-	p.script("test", "echo FAIL login; exit 1")
-	commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": require.ReadFile(t, "../../examples/pull-request.yaml"), "test.sh": fetchScript("test")})
-	p.propose(p.owner)
-	p.expectCheck(commit, "pending failure")
-	p.expectSnippet("<b>test</b>", "FAIL login")
-	p.script("test", "grep "+commit+" .git/HEAD")
-	p.comment("/retest")
-	p.expectCheck(commit, "pending failure pending success")
-	p.expectField("pipelineruns/"+p.expectRuns("Failed", "Completed")[1].Name, "{.status.childReferences[*].pipelineTaskName}", "test")
 }
 
 func TestCheckShowsTheOutcome(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -45,7 +46,7 @@ func Debian(t *testing.T, programs []string, files map[string]string) v1.Image {
 	for name, text := range files {
 		path := filepath.Join(root, name)
 		check(os.MkdirAll(filepath.Dir(path), 0o755))
-		check(os.WriteFile(path, []byte(text), 0o644))
+		check(os.WriteFile(path, []byte(text), map[bool]os.FileMode{false: 0o644, true: 0o755}[strings.HasPrefix(text, "#!")]))
 	}
 	const script = `cd "$0"
 mkdir -p bin etc root tmp var/tmp
@@ -66,6 +67,24 @@ tar --create --sort=name --mtime=@0 *`
 	check(err)
 	image, err = mutate.AppendLayers(image, static.NewLayer(archive, types.DockerUncompressedLayer))
 	check(err)
+	return image
+}
+
+// WithDirectories adds directories of this machine to an image, and puts path first in its PATH. It leaves out their tests.
+func WithDirectories(t *testing.T, image v1.Image, path string, dirs ...string) v1.Image {
+	t.Helper()
+	archive, err := exec.CommandContext(t.Context(), "tar", append([]string{
+		"--create", "--dereference", "--sort=name", "--mtime=@0", "--exclude=testdata", "--exclude=test", "--exclude=*_test.go",
+	}, dirs...)...).Output()
+	if err == nil {
+		image, err = mutate.AppendLayers(image, static.NewLayer(archive, types.DockerUncompressedLayer))
+	}
+	if err == nil {
+		image, err = mutate.Config(image, v1.Config{Cmd: []string{"sh"}, Env: []string{"PATH=" + path + ":/usr/bin:/bin"}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 	return image
 }
 

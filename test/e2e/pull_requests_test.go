@@ -1,0 +1,44 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// The test runs the commands that need no Pipelines-as-Code, and then uses the guide's namespace. Package test/pullrequests plays the rest.
+func TestPullRequestGuideRunsLocally(t *testing.T) {
+	t.Parallel()
+	const page = "guides/pull-requests.md"
+	caches, cli := serveCacheRegistry(t)+"/team/app", program(t)
+	shell := newPageShell(t, cli, "REPOSITORY=https://git.example.com/team/app", "GIT_TOKEN=canary", "CACHES="+caches,
+		"REGISTRY_USER=robot$ci", `REGISTRY_PASSWORD=it's "made": up`)
+	shell.run("git init --quiet")
+	shell.follow(page)
+
+	blocks := pageBlock.FindAllStringSubmatch(readDoc(t, page), -1)
+	apply := blocks[slices.IndexFunc(blocks, func(block []string) bool { return strings.Contains(block[4], "kind: Repository") })][4]
+	withoutRepository, _, _ := strings.Cut(apply, "---\napiVersion: pipelinesascode")
+	shell.run("NAMESPACE=" + shell.namespace + "\n" + withoutRepository + "EOF")
+
+	s := space{t, shell.namespace}
+	shell.run(`echo 'test -e "$CCACHE_DIR/file" && echo Found as $(id -u); date >"$CCACHE_DIR/file"' >test.sh
+sed -i 's|^        workspaces: .*readOnly.*|&\n        metadata: {annotations: {millrace.dev/cache: ccache}}|' .tekton/ci.yaml
+sed -i 's/65532/1000680000/' .tekton/ci.yaml`)
+	s.expectParts(shell.run("millrace run --plain"), "Cache ccache of test: miss, saved")
+	s.expectParts(shell.run("millrace run --plain"), "Found as 1000680000", "Cache ccache of test: hit")
+}
+
+// A copy of the starter's task deletes files while the original still runs.
+func TestStarterTasksDoNotShareTheirCheckout(t *testing.T) {
+	t.Parallel()
+	shell := newPageShell(t, program(t))
+	shell.run(`git init --quiet; mkdir cases; touch cases/a cases/b cases/c
+echo 'sleep 3; echo "tested $(ls cases | wc -l) cases"' >test.sh
+millrace init
+sed -n '/^    - name: test$/,/^$/p' .tekton/ci.yaml | sed '1s/test/coverage/; s|sh -e test.sh|rm cases/b cases/c|' >.git/task
+sed -i '/# To add a task/r .git/task' .tekton/ci.yaml`)
+	space{t, shell.namespace}.expectParts(shell.run("millrace run --plain"), "tested 3 cases", "seen by coverage, test")
+}
