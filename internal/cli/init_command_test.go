@@ -66,7 +66,10 @@ func TestInitOverwritesAndHidesNothing(t *testing.T) {
 
 func TestInitSaysWhatToChange(t *testing.T) {
 	require.Contains(t, newTestProject(t, nil).initialize(0), "no file of a known language", "Write your test commands in test.sh")
-	p := newTestProject(t, map[string]string{"package.json": "", "yarn.lock": "", ".github/workflows/ci.yml": workflow})
+	p := newTestProject(t, map[string]string{"service/go.mod": ""})
+	filetest.Shell(t, ".", "git symbolic-ref HEAD refs/heads/trunk")
+	require.Contains(t, p.initialize(0, "go"), "root has no go.mod", `"trunk" to the annotation on-target-branch`)
+	p = newTestProject(t, map[string]string{"package.json": "", "yarn.lock": "", ".github/workflows/ci.yml": workflow})
 	filetest.Shell(t, ".", "git remote add origin https://example.com/me/app; git symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/develop")
 	require.Contains(t, p.initialize(0), "does not read yarn.lock", `"develop" to the annotation on-target-branch`, "docs/guides/github-actions.md")
 }

@@ -55,7 +55,7 @@ git update-ref refs/remotes/origin/main HEAD; git symbolic-ref refs/remotes/orig
 
 	shell.run("sed -i s/hosts/missing/ integration.sh")
 	expectRun(tag, 1, "integration ✗ failed", "build - skipped", "release - skipped",
-		`[failures : list] | &lt;testsuite tests="1" failures="1">`)
+		`[integration : report] <testsuite tests="1" failures="1">`)
 	expectRun("millrace rerun --last --failed --dry-run", 0, "test reuse", "integration run")
 }
 

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -21,9 +22,12 @@ func TestPullRequestGuideRunsLocally(t *testing.T) {
 	blocks := pageBlock.FindAllStringSubmatch(readDoc(t, page), -1)
 	apply := blocks[slices.IndexFunc(blocks, func(block []string) bool { return strings.Contains(block[4], "kind: Repository") })][4]
 	withoutRepository, _, _ := strings.Cut(apply, "---\napiVersion: pipelinesascode")
-	shell.run("NAMESPACE=" + shell.namespace + "\n" + withoutRepository + "EOF")
+	apply = "NAMESPACE=" + shell.namespace + "\n" + withoutRepository + apply[strings.Index(apply, "\nEOF\n")+1:]
 
 	s := space{t, shell.namespace}
+	_, secret, _ := strings.Cut(shell.run(apply), "The webhook secret is ")
+	s.expectOutput(strconv.Itoa(len(strings.TrimSpace(secret))), "40")
+	s.expectParts(shell.run(apply), secret)
 	shell.run(`echo 'test -e "$CCACHE_DIR/file" && echo Found as $(id -u); date >"$CCACHE_DIR/file"' >test.sh
 sed -i 's|^        workspaces: .*readOnly.*|&\n        metadata: {annotations: {millrace.dev/cache: ccache}}|' .tekton/ci.yaml
 sed -i 's/65532/1000680000/' .tekton/ci.yaml`)

@@ -76,8 +76,7 @@ func newProject(t *testing.T, prefix string) *project {
 		`{.items[?(@.metadata.labels.app=="pipelines-as-code-controller")].status.podIP}`)
 	require.NoError(t, err)
 	p.webhook = net.JoinHostPort(controller, "8082")
-	secret := rand.Text()
-	p.applyNamespace(secret, prefix == "starter-")
+	secret := p.applyNamespace(prefix == "starter-")
 	p.owner.call("POST", "/user/repos", object{"name": p.name, "private": true, "auto_init": true, "default_branch": "main"}, nil)
 	p.owner.call("POST", p.api+"/hooks", object{"type": "gitea", "active": true, "events": []string{"push", "pull_request", "issue_comment"},
 		"config": object{"url": "http://" + p.webhook, "content_type": "json", "secret": secret}}, nil)
@@ -87,20 +86,23 @@ func newProject(t *testing.T, prefix string) *project {
 }
 
 // applyNamespace runs the guide's command that creates the namespace's objects. Unless whole is set, it applies only those for the git server.
-func (p *project) applyNamespace(webhookSecret string, whole bool) {
+func (p *project) applyNamespace(whole bool) (webhookSecret string) {
 	p.t.Helper()
-	script, _, _ := strings.Cut(recipe(p.t, "kind: Repository"), "kubectl config")
+	script := strings.Replace(recipe(p.t, "kind: Repository"), "kubectl config", "# kubectl config", 1) // the tests share the kubeconfig
 	if !whole {
 		command, objects, _ := strings.Cut(script, "<<EOF\n")
 		script = command + "<<EOF\n" + objects[strings.LastIndex(objects, "apiVersion: v1\nkind: Secret"):]
 	}
 	caches := serve(p.t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	cmd := exec.CommandContext(p.t.Context(), "bash", "-ec", script)
-	cmd.Env = append(os.Environ(), "NAMESPACE="+p.name, "REPOSITORY="+giteaURL+"/owner/"+p.name, "GIT_TOKEN="+p.token, "WEBHOOK_SECRET="+webhookSecret,
+	cmd.Env = append(os.Environ(), "NAMESPACE="+p.name, "REPOSITORY="+giteaURL+"/owner/"+p.name, "GIT_TOKEN="+p.token,
 		"CACHES="+caches+"/caches", "REGISTRY_USER=robot", "REGISTRY_PASSWORD="+rand.Text())
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
 		p.t.Fatalf("%v: %s", err, out)
 	}
+	_, webhookSecret, _ = strings.Cut(strings.TrimSpace(string(out)), "The webhook secret is ")
+	return webhookSecret
 }
 
 // serve starts a server that pods can reach, and returns its address.

@@ -35,6 +35,9 @@ func QuoteAdvice(value crds.ParamValue) string {
 	if len(unquoted) == 0 {
 		return ""
 	}
+	if slices.ContainsFunc(unquoted, func(item string) bool { return strings.Contains(item, ".") }) { // YAML has turned the version 1.20 into 1.2
+		unquoted = []string{"each item"}
+	}
 	if len(unquoted) > maxUnquotedItems {
 		unquoted = append(unquoted[:maxUnquotedItems], "the others")
 	}

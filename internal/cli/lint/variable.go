@@ -104,7 +104,9 @@ func variableAdvice(name string) string {
 		return fmt.Sprintf("did you mean $(%s)?", strings.Join(parts, "."))
 	}
 	scopes := []string{"params", "tasks", "results", "workspaces", "context", "steps", "step", "credentials", "artifacts"}
-	if !slices.Contains(scopes, parts[0]) {
+	if parts[0] == "matrix" {
+		return "a task gets each value of its matrix as a param, so declare it in the task's params, and use $(params." + parts[1] + ")"
+	} else if !slices.Contains(scopes, parts[0]) {
 		return corrected(0, scopes)
 	}
 	position, words := variableKeywords(parts[0])

@@ -85,7 +85,7 @@ func (p *Project) Definitions(ctx context.Context) ([]string, error) {
 			break
 		}
 	}
-	hint := "name your YAML files with -f"
+	hint := "write a pipeline with millrace init, or name your YAML files with -f"
 	for _, dir := range slices.Compact(append(dirs, p.current, p.root)) {
 		files, hasChart, err := p.definitionsIn(ctx, dir)
 		if err != nil || len(files) > 0 {

@@ -68,7 +68,8 @@ func checkValue(kind, name, value string) string {
 	if errs := validation.Annotations(kind, annotations); len(errs) > 0 {
 		return errs[0].Error()
 	}
-	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason { // a stored object only gets a warning about their values
+	// A stored object only gets a warning about these values.
+	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason || name == crds.AnnotationCacheRepository {
 		_, warnings := validation.Task(&crds.Task{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}, validation.Options{Stored: true})
 		return strings.Join(warnings, "; ")
 	}

@@ -3,6 +3,7 @@ package initrepo
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -34,9 +35,7 @@ func New(streams command.Streams) *cobra.Command {
 		Args:      cobra.MaximumNArgs(1),
 		ValidArgs: languageNames(),
 		RunE: func(c *cobra.Command, args []string) error {
-			up, err := git.In(".").Run(c.Context(), "rev-parse", "--show-cdup")
-			r := repository{filepath.Clean(strings.TrimSpace(up)), err == nil, git.In(".").Checkout(c.Context()).DefaultBranch}
-			return r.initialize(streams, args)
+			return findRepository(c.Context()).initialize(streams, args)
 		},
 	}
 }
@@ -48,14 +47,23 @@ type repository struct {
 	defaultBranch string // empty if it is unknown
 }
 
+func findRepository(ctx context.Context) repository {
+	client := git.In(".")
+	up, err := client.Run(ctx, "rev-parse", "--show-cdup")
+	checkout := client.Checkout(ctx)
+	if checkout.DefaultBranch == "" && client.Line(ctx, "branch", "--all", "--list", "main", "master", "*/main", "*/master") == "" {
+		checkout.DefaultBranch = checkout.Branch // the repository was not cloned
+	}
+	return repository{filepath.Clean(strings.TrimSpace(up)), err == nil, checkout.DefaultBranch}
+}
+
 func (r repository) path(name string) string { return filepath.Join(r.root, name) }
 
 func (r repository) has(name string) bool { return worktree.Exists(r.path(name)) }
 
 func (r repository) initialize(streams command.Streams, args []string) error {
 	if file := r.tektonFile(); file != "" {
-		return fmt.Errorf("%s exists, so nothing was written; run it with millrace run, "+
-			"or to see a starter, use millrace init LANGUAGE in an empty directory", file)
+		return fmt.Errorf("%s exists, so nothing was written; run it with millrace run, or move it away and use millrace init again", file)
 	}
 	chosen, err := r.chooseLanguage(args)
 	if err != nil {
@@ -98,6 +106,13 @@ func (r repository) notes(chosen language, named bool) (notes []string) {
 	}
 	if len(chosen.markers) == 0 && !r.has("test.sh") {
 		notes = append(notes, `Write your test commands in test.sh, and give the task "test" an image that has your tools.`)
+	}
+	if len(chosen.markers) > 0 {
+		notes = append(notes, `The task "test" has an image with a recent version of your tools. Change its tag if your project needs another.`)
+	}
+	if len(chosen.markers) > 0 && !slices.ContainsFunc(chosen.markers, r.has) {
+		notes = append(notes, fmt.Sprintf(`The repository's root has no %s. Add the project's directory to the command cd in the task "test".`,
+			chosen.markers[0]))
 	}
 	for _, lockFile := range chosen.otherTools {
 		if r.has(lockFile) {

@@ -68,7 +68,7 @@ spec:
             . ~/venv/bin/activate
             for file in requirements*.txt; do [ ! -e "$file" ] || pip install --quiet -r "$file"; done
             if [ -e setup.py ] || grep -qs '^.build-system\|^.project' pyproject.toml; then pip install --quiet -e '.[test]'; fi
-            pip install --quiet pytest
+            pip install --quiet pytest $(sed -En '/^.dependency-groups/,/^\[/s/^(dev|tests?) *=.*/--group \1/p' pyproject.toml 2>/dev/null)
             python -m pytest
 
     # This task fails too, so that the pull request's comment quotes its list. sed escapes the list for HTML.
