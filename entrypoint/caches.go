@@ -16,7 +16,7 @@ func (s stepRunner) useCaches() (share func(), unused []string, _ error) {
 	var chosen []string
 	for _, entry := range s.caches {
 		name, dir, _ := strings.Cut(entry, "=")
-		_ = os.MkdirAll(dir, 0o777) //nolint:gosec // it is missing only if the pod has no volume for the cache, and the step may not need it
+		_ = os.MkdirAll(dir, 0o777) // it is missing only if the pod has no volume for the cache, and the step may not need it
 		if kept, err := step.Use(name, dir); err != nil {
 			return nil, nil, fmt.Errorf("setting up the cache %q: %w", name, err)
 		} else if kept != "" {

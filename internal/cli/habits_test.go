@@ -21,7 +21,7 @@ func TestCommandsAcceptTheHabitsOfKubectl(t *testing.T) {
 	task := writeInput(t, `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i}]}}`)
 	for args, want := range map[string]string{
 		"lgos":                          "2 millrace: unknown command \"lgos\" for \"millrace\"; did you mean logs?",
-		"lsit -n team":                  "did you mean lint or list?",
+		"lsit -n team":                  "did you mean init or lint or list?",
 		"logs -L":                       "[s] hello\n",
 		"list -o json":                  `"name": "a"`,
 		"list -A -o yaml":               "\n  namespace: team\n",

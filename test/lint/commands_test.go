@@ -44,7 +44,7 @@ func TestCommandsInDocsExist(t *testing.T) {
 			}
 			for _, m := range folder.FindAllStringSubmatch(line, -1) {
 				found["go"]++
-				checkPathExists(t, name, strings.TrimSuffix(m[1]+m[2], "/..."))
+				checkPathExists(t, name, strings.TrimSuffix(m[1]+m[2], "..."))
 			}
 			for _, m := range applied.FindAllStringSubmatch(line, -1) {
 				found["kubectl"]++

@@ -9,7 +9,8 @@ import (
 
 func TestQuoteAdviceNamesTheUnquotedItems(t *testing.T) {
 	for text, want := range map[string]string{
-		`[20, 22]`: "20 and 22 in quotes", `["--port",8080]`: "8080 in quotes", `{"b":true,"a":1.5,"c":"x"}`: "1.5 and true in quotes",
+		`[20, 22]`: "20 and 22 in quotes", `["--port",8080]`: "8080 in quotes", `{"b":true,"a":15,"c":"x"}`: "15 and true in quotes",
+		`[1.2, 1.22]`:     "each item in quotes",
 		`[1,2,3,4,5,6,7]`: "1, 2, 3, 4, 5 and the others in quotes", `["a",null]`: "", `[["a"]]`: "", `20`: "", `null`: "", ``: "", `[1`: "",
 	} {
 		if _, got, _ := strings.Cut(QuoteAdvice(crds.NewString(text)), ": put "); got != want {

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/variables"
 )
 
@@ -33,10 +34,8 @@ func (r referenceChecker) checkEmbeddedTasks(run *crds.PipelineRunSpec, runAt *f
 	for _, w := range run.PipelineSpec.Workspaces {
 		inherited.workspaces[w.Name] = true
 	}
-	templates := []*crds.PodTemplate{run.TaskRunTemplate.PodTemplate}
-	for _, spec := range run.TaskRunSpecs {
-		templates = append(templates, spec.PodTemplate)
-	}
+	templates := collect.Map(run.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) *crds.PodTemplate { return s.PodTemplate })
+	templates = append(templates, run.TaskRunTemplate.PodTemplate)
 	tasks, optional := map[string]*use{}, validation.OptionalTasks(run.PipelineSpec)
 	eachTask(run.PipelineSpec, runAt.Child("pipelineSpec"), func(t *crds.PipelineTask, at *field.Path) {
 		if t.TaskSpec == nil || t.TaskSpec.IsCustom() {

@@ -86,7 +86,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f.SetOutput(io.Discard)
 	var script, results, own, wait, command, ignored string
 	for _, name := range []string{"termination_path", "results_dir", "stdout_path", "stderr_path",
-		"script_file", "workspace", "env", "overflow_up_to", "mask"} {
+		"script_file", "workspace", "env", "overflow_up_to", "mask", "cache"} {
 		f.StringVar(&ignored, name, "", "")
 	}
 	index := f.Int("step", 0, "")

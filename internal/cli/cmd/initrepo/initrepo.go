@@ -130,10 +130,10 @@ func (r repository) notes(chosen language, named bool) (notes []string) {
 
 // writeNew fails if the file exists.
 func writeNew(name string, content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil { //nolint:gosec // the umask applies, as for any file of a repository
+	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil { // the umask applies
 		return err
 	}
-	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) //nolint:gosec // the same
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return err
 	}
