@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
@@ -318,13 +317,9 @@ func (p *Pass) createResolutionRequest(ctx context.Context, request *crds.Resolu
 }
 
 func (p *Pass) fallBackToInitContainer(ctx context.Context, a planner.FallBack) {
-	klog.FromContext(ctx).Info("A pod cannot get the entrypoint binary from an image volume; new pods will temporarily use an init container",
+	klog.FromContext(ctx).Info("A pod cannot get the entrypoint binary from an image volume; new pods in its namespace will temporarily use an init container",
 		"because", a.Because, "for", initContainerFallbackPeriod)
-	namespace := p.Key.Namespace
-	if status.UsesImageVolume(p.Pod) { // the pod passed admission but its image volume failed, so the node lacks support in every namespace
-		namespace = metav1.NamespaceAll
-	}
-	p.r.modeSelector.recordImageVolumeFailure(namespace, time.Now())
+	p.r.modeSelector.recordImageVolumeFailure(p.Key.Namespace, time.Now())
 	p.ImageVolume = false
 	if p.r.parts.Trace.FellBack != nil {
 		p.r.parts.Trace.FellBack(p.Key, a.Because)

@@ -4,8 +4,6 @@ import (
 	"maps"
 	"sync"
 	"time"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // initContainerFallbackPeriod is how long new pods use an init container after an image volume has
@@ -16,9 +14,8 @@ const initContainerFallbackPeriod = 10 * time.Minute
 // recent image volume failures, so that later runs do not repeat them.
 type modeSelector struct {
 	mu sync.Mutex
-	// fallbackUntil holds, per namespace, the time until which pods use an init container. The key
-	// NamespaceAll applies to all namespaces, and is set when a node does not support image
-	// volumes.
+	// fallbackUntil holds, per namespace, the time until which pods use an init container. A failure never affects
+	// another namespace, even if it seems to be the node's: it is read from a message that quotes the user's paths and images.
 	fallbackUntil map[string]time.Time
 }
 
@@ -28,7 +25,7 @@ func (i *modeSelector) selectMode(configured Mode, namespace string, now time.Ti
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if now.Before(i.fallbackUntil[namespace]) || now.Before(i.fallbackUntil[metav1.NamespaceAll]) {
+	if now.Before(i.fallbackUntil[namespace]) {
 		return ModeInitContainer, true
 	}
 	return ModeImageVolume, true

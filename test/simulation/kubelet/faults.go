@@ -95,7 +95,7 @@ func faultTypes() []faultType {
 			for _, c := range m.main {
 				if c.waiting() {
 					c.waitReason = &corev1.ContainerStateWaiting{Reason: "CreateContainerError",
-						Message: "failed to generate container spec: mount has no source"}
+						Message: `failed to generate container spec: failed to mkdir "": mkdir : no such file or directory`}
 				}
 			}
 			k.report(m)

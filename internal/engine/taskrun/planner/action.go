@@ -53,7 +53,7 @@ type MarkPodReady struct {
 	UID  types.UID
 }
 
-// FallBack switches new pods from the image volume to an init container, for a limited time.
+// FallBack switches the namespace's new pods from the image volume to an init container, for a limited time.
 type FallBack struct{ Because string }
 
 func (a PatchMetadata) String() string { return describe.MetadataPatch(a.Labels, a.Annotations) }

@@ -51,6 +51,9 @@ func (pl *Planner) updateStatusFromPod() Plan {
 	if sidecarErr := status.CrashLoopingSidecar(pod); sidecarErr != nil {
 		return pl.failUnstartablePod(runStatus, sidecarErr)
 	}
+	if sandboxErr := status.SandboxFailure(pod, pl.Run, pl.Events.WarningFor(pod.UID)); sandboxErr != nil {
+		return pl.failUnstartablePod(runStatus, sandboxErr)
+	}
 	startErr, failAt := status.StartFailure(pod, pl.Run, pl.Clock.Now, pl.Config.GracePeriods)
 	if startErr != nil {
 		return pl.failUnstartablePod(runStatus, startErr)
@@ -75,8 +78,8 @@ func (pl *Planner) updateStatusFromPod() Plan {
 	return pl.withRefresh(p)
 }
 
-// replaceImageVolumePod deletes a pod whose image volume failed, and switches new pods to an init
-// container. It first confirms the failure with the API server, because all new pods are affected.
+// replaceImageVolumePod deletes a pod whose image volume failed, and switches the namespace's new pods to an init
+// container. It first confirms the failure with the API server, because other runs are affected.
 func replaceImageVolumePod(pod *corev1.Pod, fromServer bool, cause string) Plan {
 	if !fromServer {
 		return Plan{Why: "the pod cannot mount the entrypoint's image, according to the cache", FindPod: true}

@@ -186,7 +186,7 @@ func ExitMessage(status corev1.ContainerStatus) string {
 		return fmt.Sprintf("%q exited because the step exceeded the specified timeout limit", status.Name)
 	}
 	message := fmt.Sprintf("%q exited with code %d: %s", status.Name, terminated.ExitCode, terminated.Reason)
-	if terminated.Reason == reasonRuntimeLost {
+	if runtimeMissedExit(status) {
 		message += ": its node or container runtime restarted"
 	}
 	if report.reason == reasonPostFileFailed {

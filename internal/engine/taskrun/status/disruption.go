@@ -8,14 +8,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/engine/taskrun/layout"
 )
 
-// A container runtime reports reasonRuntimeLost, with exit code 255, for a container that it did not
-// see exit. The kubelet reports reasonNotFound for one that the runtime does not know.
-const (
-	reasonRuntimeLost = "Unknown"
-	reasonNotFound    = "ContainerStatusUnknown"
-)
+// reasonNotFound is the kubelet's reason for a container that the runtime does not know.
+const reasonNotFound = "ContainerStatusUnknown"
+
+// runtimeMissedExit reports whether the runtime did not see a container exit, because the node or the runtime restarted. Every runtime then
+// reports the exit code 255, but only containerd has a reason for it. A step whose command exits with 255 has the entrypoint's report.
+func runtimeMissedExit(status corev1.ContainerStatus) bool {
+	t := status.State.Terminated
+	return t.Reason == "Unknown" || layout.IsStep(status.Name) && t.Reason == "Error" && t.ExitCode == 255 && t.Message == ""
+}
 
 // podCondition returns the zero value if the pod has no such condition.
 func podCondition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
@@ -54,7 +58,7 @@ func stepFailedByItself(pod *corev1.Pod) bool {
 func LostContainer(pod *corev1.Pod) bool {
 	for _, status := range slices.Concat(InitContainerStatuses(pod), stepStatuses(pod)) {
 		if t := status.State.Terminated; crds.StepFailed(t) {
-			return t.Reason == reasonRuntimeLost || t.Reason == reasonNotFound && pod.Status.Reason == ""
+			return runtimeMissedExit(status) || t.Reason == reasonNotFound && pod.Status.Reason == ""
 		}
 	}
 	return false

@@ -154,6 +154,26 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 	return nil, failAt
 }
 
+// SandboxFailure returns an error if warningEvent shows that the node will never create the pod's sandbox, and otherwise nil.
+// The kubelet reports that only in events, and retries until the pod is deleted. Other causes, such as a lack of IP addresses, can pass.
+func SandboxFailure(pod *corev1.Pod, run *crds.TaskRun, warningEvent string) *failure.Error {
+	message, ok := strings.CutPrefix(warningEvent, "FailedCreatePodSandBox: ")
+	if !ok || !IsPending(pod) || PodStarted(pod) {
+		return nil
+	}
+	var fix string
+	switch {
+	case strings.Contains(message, "too low; should be at least"): // CRI-O
+		fix = "Raise the memory limits of the steps."
+	case strings.HasSuffix(message, "does not support user namespaces"): // the kubelet appends an error if it could not ask the runtime
+		fix = "Remove hostUsers from the pod template, or select nodes that support user namespaces."
+	default:
+		return nil
+	}
+	return failure.Newf(crds.TaskRunReasonPodCreationFailed,
+		`the pod of TaskRun %q failed to start. The pod errored with the message: "%s." %s`, run.Name, message, fix)
+}
+
 // PendingCondition returns the condition for a pending pod. abnormal is false for a normal startup.
 func PendingCondition(pod *corev1.Pod) (condition crds.Condition, abnormal bool) {
 	if exceedsNodeResources(pod) {
@@ -216,50 +236,6 @@ func ScheduledAt(pod *corev1.Pod) time.Time {
 		return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue
 	})
 	return condition.LastTransitionTime.Time
-}
-
-// UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
-func UsesImageVolume(pod *corev1.Pod) bool {
-	bin, _ := find(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume })
-	return bin.Image != nil
-}
-
-// ImageVolumeFailure returns why the entrypoint's image volume keeps the pod from starting, or "".
-// A container runtime without image volumes fails to create the container, or starts it without the
-// mount. A kubelet without the feature reports the problem only in an event.
-func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) string {
-	switch {
-	case PodStarted(pod):
-		return ""
-	case ImageVolumeWasStripped(pod):
-		return "admission removed the image source of volume " + layout.BinVolume
-	case !UsesImageVolume(pod):
-		return ""
-	case strings.Contains(warningEvent, `"`+layout.BinVolume+`" err=no volume plugin matched`):
-		return warningEvent
-	}
-	for _, w := range stuckContainers(pod) {
-		pullsEntrypoint := w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage)
-		if w.reason == reasonCreateError || w.reason == reasonRunError || pullsEntrypoint {
-			return w.reason + ": " + w.message
-		}
-	}
-	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod), InitContainerStatuses(pod)) {
-		if t := lastTermination(status); t != nil && !ranBeforeTerminating(t) && strings.Contains(t.Message, layout.Entrypoint) {
-			return t.Reason + ": " + t.Message
-		}
-	}
-	return ""
-}
-
-// ImageVolumeWasStripped reports whether admission removed the source of the entrypoint's image
-// volume. The API server then defaults the volume to an emptyDir, which no init container fills.
-func ImageVolumeWasStripped(pod *corev1.Pod) bool {
-	fills := func(c corev1.Container) bool {
-		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == layout.BinVolume && !m.ReadOnly })
-	}
-	return !slices.ContainsFunc(pod.Spec.InitContainers, fills) &&
-		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume && v.EmptyDir != nil })
 }
 
 // StuckReason returns the waiting reason of the first container that cannot start, or "".

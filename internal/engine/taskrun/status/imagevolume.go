@@ -1,0 +1,68 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/internal/engine/taskrun/layout"
+)
+
+// UsesImageVolume reports whether the pod mounts the entrypoint as an image volume.
+func UsesImageVolume(pod *corev1.Pod) bool {
+	bin, _ := find(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume })
+	return bin.Image != nil
+}
+
+// ImageVolumeFailure returns why the entrypoint's image volume keeps the pod from starting, or "".
+// A container runtime without image volumes fails to create the container, or starts it without the
+// mount. A kubelet without the feature reports the problem only in an event.
+func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) string {
+	switch {
+	case PodStarted(pod):
+		return ""
+	case ImageVolumeWasStripped(pod):
+		return "admission removed the image source of volume " + layout.BinVolume
+	case !UsesImageVolume(pod):
+		return ""
+	case strings.Contains(warningEvent, `"`+layout.BinVolume+`" err=no volume plugin matched`):
+		return warningEvent
+	}
+	for _, w := range stuckContainers(pod) {
+		pullsEntrypoint := w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage)
+		if (w.reason == reasonCreateError || w.reason == reasonRunError) && isAboutImageVolume(w.message) || pullsEntrypoint {
+			return w.reason + ": " + w.message
+		}
+	}
+	for _, status := range slices.Concat(stepStatuses(pod), sidecarStatuses(pod), InitContainerStatuses(pod)) {
+		if t := lastTermination(status); t != nil && !ranBeforeTerminating(t) && strings.Contains(t.Message, layout.Entrypoint) {
+			return t.Reason + ": " + t.Message
+		}
+	}
+	return ""
+}
+
+// isAboutImageVolume reports whether a runtime's message blames an image volume. The waiting reason does not show that, because
+// CRI-O and Docker also report a step's own mistakes, such as a mount over a file, as CreateContainerError.
+func isAboutImageVolume(message string) bool {
+	return slices.ContainsFunc([]string{
+		strings.TrimPrefix(crds.PathBin, "/"), // Docker, runc and crun name the mount point, or the entrypoint below it
+		"ImageVolumeMountFailed",              // the CRI's name for the error
+		"failed to mount image volume",        // containerd 2.1 and later
+		`failed to mkdir "":`,                 // earlier versions of containerd, which see a mount without a source
+		"mount.HostPath is empty",             // CRI-O before 1.31, for the same reason
+		"mount image: ",                       // CRI-O 1.31 and 1.32
+	}, func(phrase string) bool { return strings.Contains(message, phrase) })
+}
+
+// ImageVolumeWasStripped reports whether admission removed the source of the entrypoint's image
+// volume. The API server then defaults the volume to an emptyDir, which no init container fills.
+func ImageVolumeWasStripped(pod *corev1.Pod) bool {
+	fills := func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == layout.BinVolume && !m.ReadOnly })
+	}
+	return !slices.ContainsFunc(pod.Spec.InitContainers, fills) &&
+		slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == layout.BinVolume && v.EmptyDir != nil })
+}
