@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -42,7 +43,7 @@ func (c *Client) execOverNetwork(ctx context.Context, in Container, streams remo
 	if err != nil {
 		return err
 	}
-	if fips140.Enforced() { // the WebSocket handshake needs SHA-1
+	if fips140.Enforced() || c.runsOnDocker(ctx, in.Pod) { // the WebSocket handshake needs SHA-1, which FIPS mode forbids
 		return spdy.StreamWithContext(ctx, streams)
 	}
 	executor, err := remotecommand.NewFallbackExecutor(webSocket, spdy, func(err error) bool {
@@ -52,6 +53,14 @@ func (c *Client) execOverNetwork(ctx context.Context, in Container, streams remo
 		return err
 	}
 	return executor.StreamWithContext(ctx, streams)
+}
+
+// runsOnDocker reports whether the pod's runtime is Docker. The kubelet accepts a WebSocket for such a pod, but then fails to reach
+// cri-dockerd, whose streaming URL has no scheme. It is too late to fall back at that point, because part of stdin has been sent.
+func (c *Client) runsOnDocker(ctx context.Context, name string) bool {
+	pod, err := Get[corev1.Pod](ctx, c, "pods", name)
+	return err == nil && slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses),
+		func(s corev1.ContainerStatus) bool { return strings.HasPrefix(s.ContainerID, "docker://") })
 }
 
 // Call runs the helper program with args in a container, without a terminal. If the program fails, the error holds its stderr text, if any.
