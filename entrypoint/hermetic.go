@@ -32,9 +32,18 @@ func (s stepRunner) spawn(path string, files []uintptr) (int, error) {
 		pid, err = syscall.ForkExec(path, s.command, attr)
 	}
 	if err != nil {
-		return 0, fmt.Errorf("%w (in hermetic mode, the node and the seccomp profile must allow user namespaces)", explainExecError(path, err))
+		return 0, fmt.Errorf("%w (in hermetic mode, %s)", explainExecError(path, err), hermeticRequirement())
 	}
 	return pid, nil
+}
+
+// hermeticRequirement names what the step probably lacks. Linux maps user 0 into a user namespace only with CAP_SETFCAP, which CRI-O omits by default.
+func hermeticRequirement() string {
+	const capSetfcap = 31
+	if has, _, _ := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_CAPBSET_READ, capSetfcap, 0); has == 0 && os.Geteuid() == 0 {
+		return "a step that runs as root needs the capability SETFCAP; add it to securityContext.capabilities, or set runAsUser"
+	}
+	return "the node and the seccomp profile must allow user namespaces"
 }
 
 func singleIDMap(id int) []syscall.SysProcIDMap {
