@@ -278,6 +278,12 @@ e2e-faults: ### e2e faults: inject the faults that the simulation cannot, such a
 e2e-cgroup-v2: ### e2e cgroup-v2: test step exits, OOM kills, masking and caches on cgroup v2, in QEMU (ONLY=pattern: these tests instead)
 	@ONLY='$(value ONLY)' test/e2e/cgroupv2.sh
 
+e2e-crio: ### e2e crio: run the recorded inputs, the tutorial and the end-to-end tests on CRI-O (CRIO_BIN=the directory with its programs)
+	@RUNTIME=crio RUNTIME_BIN='$(CRIO_BIN)' test/e2e/gate.sh runtime
+
+e2e-docker: ### e2e docker: run the same tests on Docker with cri-dockerd (DOCKER_BIN=the directory with their programs)
+	@RUNTIME=docker RUNTIME_BIN='$(DOCKER_BIN)' test/e2e/gate.sh runtime
+
 e2e-nodes: ### e2e nodes: test coscheduling with the real scheduler and three kwok nodes
 	@test/e2e/nodes.sh -run '^TestNodes'
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs a node as PID 1 of the PID, network and mount namespaces that up.sh created. It starts containerd,
+# Runs a node as PID 1 of the PID, network and mount namespaces that up.sh created. It starts the container runtime,
 # the kubelet and their helpers. When it exits, the kernel removes those processes, the mounts and the network.
 #
 #	this machine             the node
@@ -19,6 +19,7 @@ worker=${1:-}
 disk=$state${worker:+/$worker} cgroup=$cgroup${worker:+-$worker}
 address=10.99.0.1 kubelet_address=127.0.0.1 pod_subnet=10.244.0.0/16
 [ -z "$worker" ] || address=10.99.1.${worker#node-} kubelet_address=$address pod_subnet=10.244.${worker#node-}.0/24
+RUNTIME=containerd imgserver_flags=()
 while IFS='=' read -r setting value; do printf -v "$setting" %s "$value"; done <"$state/settings"
 
 own_mounts() {
@@ -92,75 +93,6 @@ write_cni_config() {
 Y
 }
 
-write_registry_config() {
-  mkdir -p "$config/certs.d/_default"
-  cat >"$config/certs.d/_default/hosts.toml" <<'Y'
-server = "http://10.99.0.1:5000"
-[host."http://10.99.0.1:5000"]
-  capabilities = ["pull", "resolve"]
-Y
-}
-
-# Debian's containerd 1.x reads version 2 of the configuration.
-write_containerd_v2_config() {
-  cat >"$config/containerd.toml" <<Y
-version = 2
-root = "$node/containerd"
-state = "/run/containerd/state"
-disabled_plugins = ["io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs"]
-[plugins."io.containerd.grpc.v1.cri"]
-  sandbox_image = "localhost/pause:1"
-  restrict_oom_score_adj = true
-  disable_apparmor = true
-  registry = {config_path = "$config/certs.d"}
-  cni = {bin_dir = "/usr/lib/cni", conf_dir = "$config/cni"}
-  [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
-    runtime_type = "io.containerd.runc.v2"
-    options = {BinaryName = "$(command -v "$OCI_RUNTIME")"}
-Y
-}
-
-write_containerd_config() {
-  local fast=false
-  [ "$KUBELET" != fast ] || fast=true
-  # Unused plugins are disabled, because they create directories on the host or warn about missing kernel modules.
-  cat >"$config/containerd.toml" <<Y
-version = 3
-root = "$node/containerd"
-state = "/run/containerd/state"
-disabled_plugins = [
-  "io.containerd.internal.v1.opt", "io.containerd.internal.v1.tracing", "io.containerd.tracing.processor.v1.otlp",
-  "io.containerd.nri.v1.nri",
-  "io.containerd.snapshotter.v1.blockfile", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.devmapper",
-  "io.containerd.snapshotter.v1.erofs", "io.containerd.snapshotter.v1.zfs",
-]
-[plugins."io.containerd.metadata.v1.bolt"]
-  no_sync = $fast
-[grpc]
-  address = "/run/containerd/containerd.sock"
-[plugins."io.containerd.cri.v1.images"]
-  snapshotter = "overlayfs"
-  [plugins."io.containerd.cri.v1.images".pinned_images]
-    sandbox = "localhost/pause:1"
-  [plugins."io.containerd.cri.v1.images".registry]
-    config_path = "$config/certs.d"
-[plugins."io.containerd.cri.v1.runtime"]
-  restrict_oom_score_adj = true # the host may forbid lowering the OOM score
-  disable_apparmor = true
-  [plugins."io.containerd.cri.v1.runtime".cni]
-    bin_dirs = ["/usr/lib/cni"]
-    use_internal_loopback = $fast
-    conf_dir = "$config/cni"
-  [plugins."io.containerd.cri.v1.runtime".containerd]
-    default_runtime_name = "runc"
-    [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc]
-      runtime_type = "io.containerd.runc.v2"
-      [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
-        BinaryName = "$(command -v "$OCI_RUNTIME")"
-        SystemdCgroup = false
-Y
-}
-
 # gates writes A=true,B=false as the lines of a YAML map.
 gates() { tr ',' '\n' <<<"$1" | sed -n 's/^\([^=]*\)=\(.*\)/  \1: \2/p'; }
 
@@ -186,7 +118,7 @@ apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 address: $kubelet_address
 healthzBindAddress: 127.0.0.1
-containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
+containerRuntimeEndpoint: unix://$runtime_socket
 cgroupDriver: cgroupfs
 cgroupRoot: /$cgroup
 failCgroupV1: false
@@ -221,36 +153,31 @@ run() {
   "$@" >>"$state/log/$name${worker:+-$worker}.log" 2>&1 </dev/null &
 }
 
-# containerd_ready makes the kubelet's first request, the gRPC call Version with an empty message. After a reboot, containerd
+# runtime_ready makes the kubelet's first request, the gRPC call Version with an empty message. After a reboot, containerd
 # answers ctr long before it has recovered its containers, and the kubelet exits if this request fails.
-containerd_ready() {
-  head -c 5 /dev/zero | curl -sS --max-time 10 --http2-prior-knowledge --unix-socket /run/containerd/containerd.sock \
-    -H 'Content-Type: application/grpc' --data-binary @- -o - http://localhost/runtime.v1.RuntimeService/Version | grep -a containerd
+runtime_ready() {
+  head -c 5 /dev/zero | curl -sS --max-time 10 --http2-prior-knowledge --unix-socket "$runtime_socket" \
+    -H 'Content-Type: application/grpc' --data-binary @- -o - http://localhost/runtime.v1.RuntimeService/Version | grep -a "$runtime_name"
 }
+
+# Each runtime's file sets runtime_socket, runtime_name and kubelet_gates, and defines start_runtime.
+source "$here/runtimes/$RUNTIME.sh"
 
 own_mounts
 own_cgroup
 own_network
 write_cni_config
-write_registry_config
-if is_packaged; then
-  write_containerd_v2_config
-  kubelet_gates=KubeletCrashLoopBackOffMax=true # containerd 1.6 has no events for EventedPLEG
-else
-  write_containerd_config
-  kubelet_gates=EventedPLEG=true # the runtime reports exits, instead of being polled each second
-fi
 [ "$KUBELET" = fast ] || kubelet_gates=
 write_kubelet_config
 if [ -z "$worker" ]; then
-  run imgserver "$bin/imgserver" serve -images "$node/images" -listen 0.0.0.0:5000 -pause "$bin/pause"
+  run imgserver "$bin/imgserver" serve -images "$node/images" -listen 0.0.0.0:5000 -pause "$bin/pause" "${imgserver_flags[@]}"
   run relay-node "$bin/relay" -listen 10.99.0.1:6443 -to 127.0.0.1:6443
   run relay-node "$bin/relay" -listen 10.96.0.1:443 -to 127.0.0.1:6443
   [ -z "$(workers)" ] || { wait && exit; }
   run volumes "$bin/volumes" /tmp/hostpath_pv
 fi
-run containerd "$bin/containerd" --config "$config/containerd.toml" --log-level warn
-wait_for 300 containerd containerd_ready
+start_runtime
+wait_for 300 "$RUNTIME" runtime_ready
 run kubelet "$bin/kubelet" --config="$config/kubelet.yaml" --kubeconfig="$node/pki/kubelet${worker:+-$worker}.kubeconfig" \
   --root-dir="$node/kubelet" --cert-dir="$node/kubelet/pki" --hostname-override="${worker:-localhost}" --node-ip="$address"
 wait

@@ -8,6 +8,7 @@
 #   FEATURE_GATES=      A=true,B=false for every component
 #   APISERVER_ARGS=     further arguments of kube-apiserver, separated by spaces
 #   KUBELET=fast        default: without the settings that speed tests up
+#   RUNTIME=containerd  crio or docker: with the programs in the directory RUNTIME_BIN; see README.md
 #   OCI_RUNTIME=runc    crun: conda-forge's crun, which starts containers with less CPU time
 #   NODES=1             up to 9; see workers.sh
 #   MAX_PODS=110        each node's pod limit
@@ -20,8 +21,9 @@ source "$here/machine.sh"
 source "$here/workers.sh"
 
 trap 'exit 130' INT # exit even if the current command ignores SIGINT
-settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET NODES OCI_RUNTIME)
+settings=(PORT FEATURE_GATES APISERVER_ARGS MAX_PODS AUDIT BINARIES KUBELET NODES OCI_RUNTIME RUNTIME RUNTIME_BIN)
 PORT=${PORT:-} FEATURE_GATES=${FEATURE_GATES:-} APISERVER_ARGS=${APISERVER_ARGS:-} MAX_PODS=${MAX_PODS:-} AUDIT=${AUDIT:-}
+RUNTIME_BIN=${RUNTIME_BIN:+$(realpath -m "$RUNTIME_BIN")}
 
 # load_settings applies the defaults for a new cluster. For an existing one, it loads the saved settings and rejects changes.
 load_settings() {
@@ -31,6 +33,7 @@ load_settings() {
     [[ $KUBELET =~ ^(fast|default)$ ]] || die "KUBELET must be fast or default, not $KUBELET"
     [[ ${OCI_RUNTIME:=runc} =~ ^(runc|crun)$ ]] || die "OCI_RUNTIME must be runc or crun, not $OCI_RUNTIME"
     [[ ${NODES:=1} =~ ^[1-9]$ ]] || die "NODES must be a number from 1 to 9, not $NODES"
+    check_runtime
     return 0
   fi
   while IFS='=' read -r setting value; do
@@ -41,6 +44,26 @@ load_settings() {
   done < <(saved_settings)
 }
 
+# check_runtime checks RUNTIME, and that RUNTIME_BIN has its programs.
+check_runtime() {
+  local programs program
+  case ${RUNTIME:=containerd} in
+    containerd)
+      [ -z "$RUNTIME_BIN" ] || die "RUNTIME_BIN needs RUNTIME=crio or RUNTIME=docker"
+      return 0
+      ;;
+    crio) programs=(crio pinns conmon) ;;
+    docker) programs=(cri-dockerd dockerd docker-init containerd containerd-shim-runc-v2) ;;
+    *) die "RUNTIME must be containerd, crio or docker, not $RUNTIME" ;;
+  esac
+  [ "$NODES" = 1 ] || die "RUNTIME=$RUNTIME supports only NODES=1"
+  [ -n "$RUNTIME_BIN" ] || die "RUNTIME=$RUNTIME needs RUNTIME_BIN, a directory with these programs: ${programs[*]}"
+  case $RUNTIME_BIN/ in /opt/* | /run/* | /var/lib/* | /var/log/*) die "the node hides $RUNTIME_BIN; move RUNTIME_BIN out of /opt, /run and /var" ;; esac
+  for program in "${programs[@]}"; do
+    [ -x "$RUNTIME_BIN/$program" ] || die "$RUNTIME_BIN has no program $program; RUNTIME=$RUNTIME needs these: ${programs[*]}"
+  done
+}
+
 # saved_settings adds the settings that older clusters lack.
 saved_settings() {
   cat "$state/settings"
@@ -48,6 +71,7 @@ saved_settings() {
   grep -q ^KUBELET= "$state/settings" || echo KUBELET=fast
   grep -q ^NODES= "$state/settings" || echo NODES=1
   grep -q ^OCI_RUNTIME= "$state/settings" || echo OCI_RUNTIME=runc
+  grep -q ^RUNTIME= "$state/settings" || echo RUNTIME=containerd
 }
 
 get_binaries() {

@@ -16,9 +16,12 @@
 //  4. A replaced image stays available by digest, so a pull in flight completes.
 //
 // It implements only the pull part of the OCI distribution specification, without authentication.
+//
+// CRI-O and Docker have no mirror for every registry. For them, -listen-tls makes imgserver an HTTPS proxy that answers for every host itself.
 package main
 
 import (
+	"crypto/tls"
 	"errors"
 	"flag"
 	"fmt"
@@ -55,6 +58,9 @@ func runServe(args []string) error {
 	images := flags.String("images", "images", "`folder` of the OCI layout, created if missing")
 	listen := flags.String("listen", "127.0.0.1:5000", "`address` to listen on")
 	pause := flags.String("pause", "pause", "`file` of the pause program")
+	listenTLS := flags.String("listen-tls", "", "`address` at which to serve HTTPS for every host; CONNECT requests lead there")
+	caFile := flags.String("ca", "", "`file` of the CA's certificate, for -listen-tls")
+	caKeyFile := flags.String("ca-key", "", "`file` of the CA's key, for -listen-tls")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -65,8 +71,19 @@ func runServe(args []string) error {
 	if err := putBaseImages(s, *pause); err != nil {
 		return fmt.Errorf("building the base images: %w", err)
 	}
-	server := http.Server{Addr: *listen, Handler: registry{store: s, slowPull: 3 * time.Second}, ReadHeaderTimeout: 10 * time.Second}
-	return server.ListenAndServe()
+	handler := registry{store: s, slowPull: 3 * time.Second, tlsAddress: *listenTLS}
+	failed := make(chan error, 2)
+	if *listenTLS != "" {
+		ca, err := tls.LoadX509KeyPair(*caFile, *caKeyFile)
+		if err != nil {
+			return fmt.Errorf("loading the CA: %w", err)
+		}
+		server := http.Server{Addr: *listenTLS, Handler: handler, TLSConfig: asEveryHost(ca), ReadHeaderTimeout: 10 * time.Second}
+		go func() { failed <- server.ListenAndServeTLS("", "") }()
+	}
+	server := http.Server{Addr: *listen, Handler: handler, ReadHeaderTimeout: 10 * time.Second}
+	go func() { failed <- server.ListenAndServe() }()
+	return <-failed
 }
 
 func runLoad(args []string) error {

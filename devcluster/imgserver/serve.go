@@ -24,11 +24,17 @@ type registry struct {
 	store store
 	// slowPull is how long the pull of a name that contains "slow-pull" is delayed.
 	slowPull time.Duration
+	// tlsAddress is where every CONNECT request leads, whichever host it names.
+	tlsAddress string
 }
 
 // ServeHTTP handles GET and HEAD of /v2/, /v2/<name>/manifests/<tag or digest>
 // and /v2/<name>/blobs/<digest>.
 func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
+	if req.Method == http.MethodConnect && r.tlsAddress != "" {
+		tunnel(w, req, r.tlsAddress)
+		return
+	}
 	if req.Method != http.MethodGet && req.Method != http.MethodHead {
 		writeError(w, http.StatusMethodNotAllowed, "UNSUPPORTED")
 		return
@@ -73,13 +79,13 @@ func cutLast(s, separator string) (before, after string, ok bool) {
 }
 
 func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository, reference string) error {
-	// containerd passes the original registry to a mirror in the ns parameter.
-	if host := req.URL.Query().Get("ns"); host != "" {
+	if host := originalRegistry(req); host != "" {
 		repository = host + "/" + repository
 	}
 	digest, err := v1.NewHash(reference)
-	// A pull is delayed once: containerd starts it with a HEAD request, and other clients with a GET request for the tag.
-	startsPull := req.Method == http.MethodGet && err != nil || req.Method == http.MethodHead && strings.HasPrefix(req.UserAgent(), "containerd/")
+	// A pull is delayed once: containerd and Docker start it with a HEAD request, and other clients with a GET request for the tag.
+	client, _, _ := strings.Cut(req.UserAgent(), "/")
+	startsPull := req.Method == http.MethodGet && err != nil || req.Method == http.MethodHead && (client == "containerd" || client == "docker")
 	if startsPull && strings.Contains(repository, "slow-pull") {
 		select {
 		case <-time.After(r.slowPull):
@@ -102,6 +108,17 @@ func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository,
 		return err
 	}
 	return send(w, req, f, digest, mediaType)
+}
+
+// originalRegistry returns the registry that a runtime means to pull from, or "" for a direct request.
+func originalRegistry(req *http.Request) string {
+	switch {
+	case req.TLS == nil:
+		return req.URL.Query().Get("ns") // containerd sends this to a mirror
+	case req.Host == "registry-1.docker.io":
+		return "docker.io"
+	}
+	return req.Host
 }
 
 func (r registry) blob(w http.ResponseWriter, req *http.Request, reference string) error {

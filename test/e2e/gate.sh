@@ -13,6 +13,7 @@
 #   gate.sh e2e        the core end-to-end tests, or those that match ONLY
 #   gate.sh outcomes   all recorded inputs on real pods, or those that match ONLY
 #   gate.sh steps      the same inputs, and records their steps for the replay
+#   gate.sh runtime    the recorded inputs and the end-to-end tests on the container runtime RUNTIME; see devcluster/README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
@@ -171,6 +172,17 @@ case ${1:-} in
   steps)
     cluster_with_millrace compiled
     record_steps
+    ;;
+  runtime)
+    [ -n "${RUNTIME_BIN:-}" ] || die "set ${RUNTIME^^}_BIN to the directory with the runtime's programs; see devcluster/README.md"
+    # On Docker, the kubelet cannot pass the WebSocket of kubectl exec on. The millrace command does not read this variable.
+    [ "$RUNTIME" != docker ] || export KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false
+    required_part "packages" unit_packages
+    all_e2e=yes
+    cluster_with_millrace compiled
+    part "outcomes on real pods" outcomes
+    part "end-to-end tests" e2e -test.short
+    leave_out "end-to-end tests that are slow or need other nodes, programs or runtimes: $(skipped_in "end-to-end tests")"
     ;;
   *) if [ -n "$extra" ]; then whole_gate; else quick_gate; fi ;;
 esac

@@ -3,6 +3,7 @@
 # It skips the suites that have passed on the same code, so the same command resumes an interrupted or failed run.
 #   SUITES='NAME…'   run only these, even if they have passed
 #   LIST=1           print the suites instead
+#   CRIO_BIN, DOCKER_BIN   directories with the programs of these runtimes; each adds a suite
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
@@ -49,6 +50,8 @@ helm             e2e WHAT=helm
 install          e2e WHAT=install
 devcluster       -C devcluster selftest
 LIST
+  [ -z "${CRIO_BIN:-}" ] || echo 'crio             e2e WHAT=crio'
+  [ -z "${DOCKER_BIN:-}" ] || echo 'docker           e2e WHAT=docker'
 }
 
 # code identifies the checkout's commit and uncommitted changes.
@@ -73,6 +76,8 @@ flock -n 9 || die "the long suites are already running in this checkout; wait fo
 clear_parts
 trap 'report_parts $?' EXIT
 leave_out "suites that need another project's programs: make e2e WHAT=migration or pull-requests, make e2e ONLY='Chains|Archive', and make parity WHAT=differential"
+[ -n "${CRIO_BIN:-}" ] || leave_out "the suite crio, which needs CRIO_BIN"
+[ -n "${DOCKER_BIN:-}" ] || leave_out "the suite docker, which needs DOCKER_BIN"
 
 say "suites: $(xargs <<<"${SUITES:-$names}")"
 version=$(code)

@@ -43,7 +43,8 @@ spec:
         echo "plain $value" | tee -a /workspace/values
         (PS4='trace '; set -x; : "$value") 2>&1
         echo "base64 $(printf %s "$value" | base64 -w0)"
-        printf 'url '; for ((i = 0; i < ${#value}; i++)); do c=${value:i:1}; [[ $c = [a-z0-9-] ]] && printf $c || printf %%%02X "'$c"; done; echo
+        url=$(for ((i = 0; i < ${#value}; i++)); do c=${value:i:1}; [[ $c = [a-z0-9-] ]] && printf $c || printf %%%02X "'$c"; done)
+        echo "url $url" # one write, because CRI-O puts a line of stderr into an unfinished line of stdout
         echo "json ${value//\"/\\\"}" >&2
       done
       cat ~/.git-credentials ~/.ssh/id_ssh /workspace/projected/motd; echo

@@ -267,7 +267,11 @@ spec:
 				t.Errorf("%s-%s logged %q, want %q", name, task, got, want)
 			}
 		}
-		s.wantField("taskrun/"+name+"-file", ".status.steps[1].terminated.exitCode", "128")
+		if containerRuntime(t) == runtimeCRIO { // it never creates a container that cannot start, so there is no exit code
+			s.completes("taskrun/"+name+"-file", "", "PodCreationFailed", `the step "t"`)
+		} else {
+			s.wantField("taskrun/"+name+"-file", ".status.steps[1].terminated.exitCode", "128")
+		}
 	}
 	for task, uid := range pods {
 		s.wantField("pod/early-"+task+"-pod", ".metadata.uid", uid)

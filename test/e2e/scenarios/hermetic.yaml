@@ -8,6 +8,7 @@ spec:
   taskSpec:
     steps:
     - image: busybox
+      securityContext: {capabilities: {add: [SETFCAP]}} # CRI-O does not grant this by default
       env: [{name: TEKTON_HERMETIC, value: "0"}]
       script: grep lo /proc/net/dev && ! grep eth0 /proc/net/dev && touch /workspace/f && chown 1000 /workspace/f
     - image: busybox
