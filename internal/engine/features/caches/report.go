@@ -17,6 +17,7 @@ import (
 	"millrace/internal/buildcache"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/taskrun/transfer"
 )
 
 // usesOf returns the pod's caches. Adoption can change what they restore, but not the scope that they save to.
@@ -169,8 +170,14 @@ func cacheReports(pod *corev1.Pod, uses []buildcache.Use) []cachespec.Report {
 		return nil
 	}
 	reports := make([]cachespec.Report, len(uses))
-	copy(reports, read(layout.RestoreContainer))
+	restored := read(layout.RestoreContainer)
+	copy(reports, restored)
 	fromSave := copy(reports, read(layout.SaveContainer))
+	for i, r := range restored { // the save does nothing after a refused restore, so it has no warning to add
+		if explained := transfer.BlameIstio(r.Warning); explained != r.Warning && transfer.IstioBlocks(pod, layout.RestoreContainer) {
+			reports[i].Warning = explained
+		}
+	}
 	for i, use := range uses {
 		reports[i].Name = use.Name
 		if i >= fromSave && !status.PodFailed(pod) {

@@ -1,6 +1,7 @@
 package registryworkspaces
 
 import (
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -55,6 +56,27 @@ func TestConditionReportsAFailedPush(t *testing.T) {
 		final, got := complete(run, podAfterPush(test.step, test.push, test.message))
 		if outputs := final.Annotations[crds.StatusWorkspaceOutputs]; got != test.want || outputs != test.wantOutputs {
 			t.Errorf("got %+v with the outputs %q, want %+v with %q", got, outputs, test.want, test.wantOutputs)
+		}
+	}
+}
+
+func TestRefusedPullNamesIstiosSidecar(t *testing.T) {
+	const refused = "r refused the connection (dial tcp 10.0.0.1:443: connect: connection refused); check the port, and that the server is running"
+	for sidecar, want := range map[string]int{"istio-proxy": 1, "other": 0} {
+		pod := podAfterPush(0, 0, "")
+		pod.Spec.InitContainers = []corev1.Container{{Name: layout.PullContainer}}
+		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: sidecar})
+		pod.Status = corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{Name: layout.PullContainer}}}
+		state := &pod.Status.InitContainerStatuses[0].State
+		state.Running = &corev1.ContainerStateRunning{}
+		_, retrying := transferOfPod(pod).Retrying(refused)
+		interrupted := transferOfPod(pod).Interrupted(refused)
+		*state = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: refused}}
+		_, failed := transferOfPod(pod).Failed(status.Failed(crds.TaskRunReasonWorkspacePullFailed, refused))
+		for _, message := range []string{retrying, interrupted, failed} {
+			if strings.Count(message, "nativeSidecar") != want || strings.Count(message, "check the port") != 1-want {
+				t.Errorf("with the sidecar %s: got %q", sidecar, message)
+			}
 		}
 	}
 }

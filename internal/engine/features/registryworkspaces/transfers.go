@@ -14,6 +14,7 @@ import (
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/taskrun/transfer"
 )
 
 // unfinished describes a pull or push that is running or has failed.
@@ -21,6 +22,14 @@ type unfinished struct {
 	Container string    // empty if there is no such pull or push
 	Since     time.Time // when it started, by the node's clock
 	Error     string    // empty while it runs
+	Blocked   bool      // Istio lets the container make no connection
+}
+
+func (u unfinished) explain(message string) string {
+	if u.Blocked {
+		return transfer.BlameIstio(message)
+	}
+	return message
 }
 
 // Retrying returns the reason and message for a run whose pull or push is retrying after an error.
@@ -29,7 +38,7 @@ func (u unfinished) Retrying(cause string) (crds.TaskRunReason, string) {
 	if u.Container == layout.PullContainer {
 		reason = crds.TaskRunReasonPending
 	}
-	return reason, fmt.Sprintf("%q is retrying after an error: %s", u.Container, cause)
+	return reason, fmt.Sprintf("%q is retrying after an error: %s", u.Container, u.explain(cause))
 }
 
 // Interrupted returns the text to append to the message of an attempt that is cancelled or times out during the pull or push.
@@ -37,7 +46,7 @@ func (u unfinished) Retrying(cause string) (crds.TaskRunReason, string) {
 func (u unfinished) Interrupted(cause string) string {
 	text := fmt.Sprintf("; %q had not moved the workspace files", u.Container)
 	if cause != "" {
-		return text + ": " + cause
+		return text + ": " + u.explain(cause)
 	}
 	return text + " yet; if it needs too long, check the registry or raise the timeout"
 }
@@ -61,7 +70,7 @@ func (u unfinished) Failed(c crds.Condition) (crds.TaskRunReason, string) {
 	default:
 		c.Message += "; " + u.Error
 	}
-	return reason, c.Message
+	return reason, u.explain(c.Message)
 }
 
 // readPush returns the report of the pod's workspace push container. It returns a failure unless the push saved all changes.
@@ -107,11 +116,11 @@ func transferOfPod(pod *corev1.Pod) unfinished {
 		status.DisruptionTarget(pod) != "" || status.LostContainer(pod) {
 		return unfinished{}
 	}
-	switch {
+	switch blocked := transfer.IstioBlocks(pod, layout.PullContainer); {
 	case pull.State.Running != nil:
-		return unfinished{Container: layout.PullContainer, Since: pull.State.Running.StartedAt.Time}
+		return unfinished{Container: layout.PullContainer, Since: pull.State.Running.StartedAt.Time, Blocked: blocked}
 	case pullFailed:
-		return unfinished{Container: layout.PullContainer, Error: transferError(pull)}
+		return unfinished{Container: layout.PullContainer, Error: transferError(pull), Blocked: blocked}
 	case !status.AllStepsTerminated(pod) || status.AnyStepReceivedSignal(pod) || status.FailedStepBlockingNext(pod) != "":
 		return unfinished{}
 	case !status.PushDone(pod):
