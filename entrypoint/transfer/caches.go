@@ -49,7 +49,7 @@ var errOccupied = errors.New("the directory already has files, so it is not save
 func (t transfer) cache(job cachespec.Job) layers.Cache {
 	return layers.Cache{
 		Dir: filepath.Join(job.Volume, job.Path), Index: filepath.Join(t.dir, "state", job.Name+".index"),
-		Platform: job.PlatformOn(runtime.GOARCH), Group: t.group, Room: t.rooms[job.Name], AnyUser: job.Chosen,
+		Platform: job.PlatformOn(runtime.GOARCH), Group: t.group, Room: t.rooms[job.Name], AnyUser: job.Chosen, MayPush: !job.ReadOnly,
 	}
 }
 

@@ -43,6 +43,7 @@ type Cache struct {
 	Group    *FSGroup // nil if the pod has none
 	Room     Space    // the most that the files may take
 	AnyUser  bool     // all users get the owner's access to the restored files
+	MayPush  bool     // the task saves the cache, so RestoreCache may create a deleted repository again
 
 	// MaxStagedBytes is for a directory that other pods can see. If the layers are no larger, RestoreCache downloads and verifies
 	// them beside Index before it changes Dir.
@@ -84,6 +85,9 @@ func (r *Repository) UpdateCache(ctx context.Context, base CacheState, digest st
 		return base, nil
 	}
 	manifest, err := r.getCacheManifest(ctx, digest)
+	if c.MayPush && mayLackRepository(err) && r.startPush(ctx) {
+		manifest, err = r.getCacheManifest(ctx, digest)
+	}
 	if err != nil {
 		return none, err
 	}

@@ -10,6 +10,9 @@ import (
 	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+	"github.com/google/go-containerregistry/pkg/v1/static"
+	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
 // This file downloads a cache, and tells a stored cache that is bad from a download that has failed.
@@ -55,13 +58,27 @@ func (r *Repository) getCacheManifest(ctx context.Context, digest string) (*v1.M
 	return manifest, r.classify(ctx, err)
 }
 
+// startPush uploads a blob of two bytes, and reports whether the registry took it. Quay denies a pull from a deleted repository
+// as it does for a login without access. A push creates the repository again, and a pull then shows whether the cache is gone.
+func (r *Repository) startPush(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, timeFor(0))
+	defer cancel()
+	return r.retryOperation(ctx, push, func() error {
+		pusher, err := remote.NewPusher(r.opts...)
+		if err != nil {
+			return err
+		}
+		return pusher.Upload(ctx, r.name, static.NewLayer([]byte("{}"), types.OCIConfigJSON))
+	}) == nil
+}
+
 // fetchLayer passes a layer's compressed bytes to use, and then verifies their digest.
 func (r *Repository) fetchLayer(ctx context.Context, descriptor v1.Descriptor, use func(io.Reader) error) error {
-	layer, err := r.puller.Layer(ctx, r.name.Digest(descriptor.Digest.String()))
-	if err != nil {
-		return r.classify(ctx, err)
-	}
-	blob, err := layer.Compressed() // verifies the digest when it reaches EOF
+	var blob io.ReadCloser
+	err := r.retry(ctx, func() (err error) {
+		blob, err = r.openLayer(ctx, descriptor)
+		return err
+	})
 	if err != nil {
 		return r.classify(ctx, err)
 	}

@@ -85,7 +85,7 @@ func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	host, isPing := request.URL.Host, request.URL.Path == pingPath
-	response, err := g.next.RoundTrip(request)
+	response, err := g.send(request)
 	switch servesHTTP := errors.As(err, new(tls.RecordHeaderError)); {
 	case servesHTTP && !g.plainHTTP.Lists(host):
 		return nil, refusedf("%s serves plain HTTP, but TLS is required; %s", host, g.plainHTTP.Remedy(host))
@@ -101,11 +101,23 @@ func (g *guard) RoundTrip(request *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-func (g *guard) check(request *http.Request) error {
-	first, redirects := request, 0
-	for ; first.Response != nil; redirects++ {
+func (g *guard) send(request *http.Request) (*http.Response, error) {
+	if d := downloadOf(request); d != nil {
+		return d.roundTrip(g.next, request)
+	}
+	return g.next.RoundTrip(request)
+}
+
+// beforeRedirects returns the request that has led to this one.
+func beforeRedirects(request *http.Request) (first *http.Request, redirects int) {
+	for first = request; first.Response != nil; redirects++ {
 		first = first.Response.Request
 	}
+	return first, redirects
+}
+
+func (g *guard) check(request *http.Request) error {
+	first, redirects := beforeRedirects(request)
 	switch host := request.URL.Host; {
 	case redirects > maxRedirects:
 		return refusedf("%s sent more than %d redirects; check the proxy in front of it", first.URL.Host, maxRedirects)

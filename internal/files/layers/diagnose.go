@@ -77,6 +77,17 @@ func isMissing(err error) bool {
 	return ok && failure.StatusCode == http.StatusNotFound && (failure.Request.Response != nil || isForContent(failure.Request))
 }
 
+// mayLackRepository reports whether a registry has denied a request although its token server had issued a token.
+// Quay, Harbor and Artifact Registry can answer in that way if the repository or its project does not exist.
+func mayLackRepository(err error) bool {
+	failure, ok := errors.AsType[*transport.Error](err)
+	return ok && isDenial(failure.StatusCode) && isForContent(failure.Request) && strings.HasPrefix(failure.Request.Header.Get("Authorization"), "Bearer ")
+}
+
+func isDenial(status int) bool {
+	return status == http.StatusUnauthorized || status == http.StatusForbidden
+}
+
 func isForContent(request *http.Request) bool {
 	return strings.Contains(request.URL.Path, "/blobs/") || strings.Contains(request.URL.Path, "/manifests/")
 }
@@ -98,6 +109,9 @@ func diagnose(err error, op operation, repository name.Repository) error {
 		message, permanent = silence.Error(), true
 	case hasResponse && (!hasConnection || !isRejection(response.StatusCode)):
 		message, permanent = diagnoseResponse(response, op, repository)
+	case hasConnection && op == push && errors.Is(connection.err, io.EOF): // ECR hangs up on an upload to a missing repository
+		message = fmt.Sprintf("%s closed the connection without a response; check that the repository %s exists, and for large files "+
+			"the request timeout of the registry and its proxy", connection.host, repository.RepositoryStr())
 	case hasConnection:
 		message, permanent = diagnoseConnection(connection.host, connection.err)
 	case errors.As(err, new(*net.OpError)) || errors.Is(err, io.ErrUnexpectedEOF): // the connection broke while a response's body was read
@@ -146,6 +160,8 @@ func diagnoseConnection(host string, err error) (message string, permanent bool)
 var (
 	mentionsLimit          = regexp.MustCompile(`(?i)quota|exceed|too (large|big)`)
 	mentionsMissingProject = regexp.MustCompile(`(?i)(project|repository|namespace)\b.* (not found|does not exist)`)
+	mentionsExpiry         = regexp.MustCompile(`(?i)\bexpired\b`)
+	mentionsMaintenance    = regexp.MustCompile(`(?i)system is .*read.only`)
 )
 
 func diagnoseResponse(response *transport.Error, op operation, repository name.Repository) (message string, permanent bool) {
@@ -158,7 +174,8 @@ func diagnoseResponse(response *transport.Error, op operation, repository name.R
 	if isStorage { // omit the object storage's response body, which could leak a signed URL
 		text = statusText(status)
 	}
-	action, denied := fmt.Sprint(op, " ", repository), status == http.StatusUnauthorized || status == http.StatusForbidden
+	action := fmt.Sprint(op, " ", repository)
+	listSecret := fmt.Sprintf("list a Secret that can %s in the secrets (not imagePullSecrets) of the run's ServiceAccount", action)
 	var cause, remedy string
 	permanent = isRejection(status)
 	switch {
@@ -166,6 +183,8 @@ func diagnoseResponse(response *transport.Error, op operation, repository name.R
 		cause, remedy = "limits the rate of requests", "run fewer tasks at once, or raise the limit of the login"
 	case !permanent:
 		cause, remedy = "is unavailable", "check its health and its log"
+	case mentionsMaintenance.MatchString(text):
+		cause, remedy, permanent = "is read-only", "try again after its maintenance", false
 	case has(transport.BlobUploadUnknownErrorCode, transport.BlobUploadInvalidErrorCode):
 		cause, remedy, permanent = "lost the upload", "check that its replicas share their storage and HTTP secret", false
 	case status == http.StatusBadRequest && request.URL.Scheme == "http" && strings.Contains(response.Error(), "HTTPS"):
@@ -180,10 +199,12 @@ func diagnoseResponse(response *transport.Error, op operation, repository name.R
 	case has(transport.NameUnknownErrorCode, transport.NameInvalidErrorCode) || mentionsMissingProject.MatchString(text) ||
 		status == http.StatusNotFound && isForContent(request):
 		cause, remedy = "has no repository "+repository.RepositoryStr(), "create the repository or its project, or correct the name"
-	case denied:
-		cause = "denied the " + action
-		remedy = fmt.Sprintf("list a Secret that can %s in the secrets (not imagePullSecrets) of the run's ServiceAccount, "+
-			"and check its host and password", action)
+	case isDenial(status) && mentionsExpiry.MatchString(text):
+		cause, remedy = "no longer accepts the login", "renew the login in the Secret of the run's ServiceAccount, on a schedule if it is short-lived"
+	case mayLackRepository(response):
+		cause, remedy = "denied the "+action+", or has no such repository", "check that the repository exists, and "+listSecret
+	case isDenial(status):
+		cause, remedy = "denied the "+action, listSecret+", and check its host and password"
 	case !isForContent(request):
 		cause, remedy = "does not serve the registry API at "+request.URL.Path, "check the repository's host and port, and the registry's token realm"
 	default:
@@ -200,7 +221,7 @@ func statusText(status int) string {
 func responseText(response *transport.Error) string {
 	text := statusText(response.StatusCode)
 	if len(response.Errors) > 0 {
-		return fmt.Sprintf("%s: %.300s", text, oneLine(response.Errors[0].String()))
+		return fmt.Sprintf("%s: %.300s", text, strings.TrimSuffix(oneLine(response.Errors[0].String()), "; map[]")) // Quay sends empty details
 	}
 	_, body, _ := strings.Cut(response.Error(), http.StatusText(response.StatusCode)+": ")
 	if body = oneLine(body); body == "" || strings.HasPrefix(body, "<") {

@@ -18,7 +18,8 @@
 //  3. Every manifest and layer is fetched by digest, and verified before it is used. Extraction follows no symlink and
 //     stays in the directory.
 //  4. Push uploads no layer if nothing has changed. A Git index counts as unchanged if it has the same entries.
-//  5. Network errors, server errors and stalled connections are retried with backoff. A missing or forbidden object fails at once.
+//  5. Network errors, server errors and stalled connections are retried with backoff, and a broken download continues where it
+//     stopped. A missing or forbidden object fails at once.
 package layers
 
 // The limits of one workspace.

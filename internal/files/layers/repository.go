@@ -8,8 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
-	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -18,20 +18,13 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// attempts is the maximum number of tries per request. The retry delay starts at one second and doubles, so all tries take about a minute.
-const attempts = 7
-
-// maxRetryAfter limits the delay that a server can request.
-const maxRetryAfter = 5 * time.Minute
-
 // A Repository is a client for the OCI repository that stores the layers of workspaces.
 type Repository struct {
-	name     name.Repository
-	puller   *remote.Puller
-	opts     []remote.Option
-	logf     func(format string, args ...any)
-	attempts int
-	maxDelay time.Duration
+	name      name.Repository
+	puller    *remote.Puller
+	opts      []remote.Option
+	logf      func(format string, args ...any)
+	impatient bool
 }
 
 // NewRepository returns a client for a repository. logf receives each error that is retried.
@@ -39,12 +32,12 @@ func NewRepository(repository name.Repository, logf func(format string, args ...
 	// Turn off go-containerregistry's retries: they do not cover a broken download, and its client caches a failed login.
 	// Instead, Repository.retry starts over with a new client.
 	opts = append([]remote.Option{remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes()}, opts...)
-	return &Repository{name: repository, opts: opts, logf: logf, attempts: attempts, maxDelay: maxRetryAfter}
+	return &Repository{name: repository, opts: opts, logf: logf}
 }
 
-// Impatient returns a separate client that retries a request only once, and soon, for files that a task can do without.
+// Impatient returns a separate client that gives up sooner, for files that a task can do without.
 func (r *Repository) Impatient() *Repository {
-	return &Repository{name: r.name, opts: r.opts, logf: r.logf, attempts: 2, maxDelay: 10 * time.Second}
+	return &Repository{name: r.name, opts: r.opts, logf: r.logf, impatient: true}
 }
 
 func (r *Repository) getManifest(ctx context.Context, digest string) (manifest *v1.Manifest, _ error) {
@@ -61,11 +54,7 @@ func (r *Repository) getManifest(ctx context.Context, digest string) (manifest *
 // download writes a layer to a file and verifies its digest. Extracting during the download would be faster, but
 // files extracted from a corrupt response would stay in the workspace after the retry.
 func (r *Repository) download(ctx context.Context, descriptor v1.Descriptor, file *os.File) error {
-	layer, err := r.puller.Layer(ctx, r.name.Digest(descriptor.Digest.String()))
-	if err != nil {
-		return err
-	}
-	blob, err := layer.Compressed()
+	blob, err := r.openLayer(ctx, descriptor)
 	if err != nil {
 		return err
 	}
@@ -99,7 +88,7 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 			}
 		}
 		if err != nil {
-			return err
+			return r.withReason(ctx, tag, err)
 		}
 		if err = pusher.Put(ctx, tag, rawManifest(manifest)); !isRejection(statusOf(err)) {
 			return err
@@ -118,40 +107,16 @@ func (r *Repository) put(ctx context.Context, manifest []byte, blobs []v1.Layer)
 	})
 }
 
-// A permanentError is an error that a retry would not fix.
-type permanentError struct{ error }
-
-func (e permanentError) Unwrap() error { return e.error }
-
-func (r *Repository) retry(ctx context.Context, try func() error) error {
-	return r.retryOperation(ctx, pull, try)
-}
-
-func (r *Repository) retryOperation(ctx context.Context, op operation, try func() error) (err error) {
-	for attempt, backoff := 1, time.Second; ; attempt, backoff = attempt+1, 2*backoff {
-		if r.puller == nil {
-			if r.puller, err = remote.NewPuller(r.opts...); err != nil {
-				return err
-			}
-		}
-		if err = try(); err == nil || ctx.Err() != nil {
-			return err
-		}
-		r.puller = nil
-		if err = diagnose(err, op, r.name); attempt == r.attempts || errors.As(err, new(permanentError)) {
-			return err
-		}
-		delay := backoff
-		if requested, ok := errors.AsType[retryAfterError](err); ok {
-			delay = max(backoff, min(requested.delay, r.maxDelay))
-		}
-		r.logf("retrying in %s: %s", delay, oneLine(err.Error()))
-		select {
-		case <-time.After(delay):
-		case <-ctx.Done():
-			return err
+// withReason replaces the rejection of a HEAD request, which has no body, with the same rejection of a GET request.
+// An upload starts with a HEAD request, and only the body says that a login has expired or that a project is missing.
+func (r *Repository) withReason(ctx context.Context, tag name.Tag, err error) error {
+	failure, ok := errors.AsType[*transport.Error](err)
+	if ok && failure.Request.Method == http.MethodHead && isRejection(failure.StatusCode) {
+		if _, explained := r.puller.Get(ctx, tag); statusOf(explained) == failure.StatusCode {
+			return explained
 		}
 	}
+	return err
 }
 
 func statusOf(err error) int {

@@ -35,12 +35,7 @@ func request[T any](ctx context.Context, send func(name.Reference, ...remote.Opt
 	next http.RoundTripper, ref name.Reference, logins []authn.AuthConfig,
 ) (*T, error) {
 	get := func(auth authn.Authenticator) (*T, error) {
-		sending := ctx
-		if auth == authn.Anonymous {
-			sending = egress.Anonymously(ctx)
-		}
-		return send(ref, remote.WithContext(sending), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
-			remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0)) // disables retries: no response has status 0
+		return send(ref, options(ctx, next, auth)...)
 	}
 	var cause error // explains a failure better than the last attempt's error
 	for _, login := range logins {
@@ -64,6 +59,16 @@ func request[T any](ctx context.Context, send func(name.Reference, ...remote.Opt
 		return nil, cause
 	}
 	return descriptor, err
+}
+
+func options(ctx context.Context, next http.RoundTripper, auth authn.Authenticator) []remote.Option {
+	if auth == authn.Anonymous {
+		ctx = egress.Anonymously(ctx)
+	}
+	return []remote.Option{
+		remote.WithContext(ctx), remote.WithAuth(auth), remote.WithTransport(sizeLimitedTransport{next}),
+		remote.WithRetryBackoff(remote.Backoff{Steps: 1}), remote.WithRetryStatusCodes(0), // disables retries: no response has status 0
+	}
 }
 
 // Status returns the HTTP status of a registry's error, or 0.
