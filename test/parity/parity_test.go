@@ -29,7 +29,9 @@ func TestRunsMatchRecordedOutcomes(t *testing.T) {
 	recordings, entrypoint := loadSteps(t, fromRoot(stepsFile)), entrypointDigest(t)
 	var replayed, ordinary, alpha []*input
 	outdated := 0
-	for _, in := range selectedInputs(t) {
+	inputs := selectedInputs(t)
+	expectRuntime(t, client, inputs)
+	for _, in := range inputs {
 		recording := recordings[in.digest]
 		if recording != nil && recording.Entrypoint != entrypoint {
 			outdated++
