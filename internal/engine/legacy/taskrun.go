@@ -25,8 +25,12 @@ func WithOptionalSource(variable corev1.EnvVar) corev1.EnvVar {
 // StepsHoldLock reports whether a pod's steps tell its trailing containers when they were killed. Without the lock, a
 // stopped pod cannot push its workspace files.
 func StepsHoldLock(pod *corev1.Pod) bool {
-	args := pod.Spec.Containers[0].Args
-	return slices.Contains(args[:max(0, slices.Index(args, "-step"))], layout.LockFlag)
+	for _, c := range pod.Spec.Containers { // a webhook may put its container before the steps
+		if layout.IsStep(c.Name) {
+			return slices.Contains(c.Args[:max(0, slices.Index(c.Args, "-step"))], layout.LockFlag)
+		}
+	}
+	return false
 }
 
 // WorkspaceProblems reconstructs the workspace problems of a failed TaskRun from its attempts, for a release that recorded

@@ -72,3 +72,11 @@ func TestTransferUsesTheSameProxyAsTheSteps(t *testing.T) {
 		t.Errorf("the pull has %v and the push %v, want %v", pull.Env, push.Env, want)
 	}
 }
+
+func TestStoppedPodSavesItsFilesAlthoughASidecarIsInjectedFirst(t *testing.T) {
+	p, _ := podWithRegistry(t, "", "")
+	p.Spec.Containers = slices.Insert(p.Spec.Containers, 0, corev1.Container{Name: "proxy"})
+	if !savesWhenStopped(p) {
+		t.Error("the controller would not wait for the push")
+	}
+}
