@@ -144,7 +144,7 @@ func TestPodsStayWithinThePipelinesSCC(t *testing.T) {
 		"breakpoint":           {Config{}, runWith("", inlineTask+", debug: {breakpoints: {onFailure: enabled}}"), 2, "restricted-v2"},
 		"millrace run --debug": {Config{}, runWith(crds.AnnotationDebug+": 'true'", inlineTask), 2, "restricted-v2"},
 		"millrace run helper":  {Config{}, runWith("", helper), 2, "restricted-v2"},
-		"transfer":             {Config{}, registryRun(""), 4, rejected},
+		"transfer":             {Config{}, registryRun(""), 4, "restricted-v2"},
 		"non-root transfer":    {Config{}, registryRun("securityContext: {runAsNonRoot: true, runAsUser: 7}"), 4, rejected},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -182,15 +182,22 @@ func TestRestrictedSCCAdmitsPodsThatNeedNoRoot(t *testing.T) {
 	}
 }
 
-func TestSCCRejectionOfARootTransferNamesTheFix(t *testing.T) {
-	w, _ := runWithSCCs(t, Config{OpenShift: true}, registryRun(""), restrictedSCC)
-	const fix = "or set securityContext.runAsNonRoot in the pod template"
-	if got := w.run().Succeeded(); got.Reason != string(crds.TaskRunReasonPodAdmissionFailed) || !strings.Contains(got.Message, fix) {
-		t.Errorf("got %+v, want PodAdmissionFailed with the fix %q", got, fix)
+func TestTransfersRunAsTheAssignedUserIfRootIsRejected(t *testing.T) {
+	for container, run := range map[string]string{
+		layout.PullContainer:    registryRun(""),
+		layout.RestoreContainer: runWith(crds.AnnotationCache+": c=/c, "+crds.AnnotationCacheRepository+": r.example/caches", inlineTask),
+	} {
+		w, got := runWithSCCs(t, Config{OpenShift: true}, run, restrictedSCC)
+		if got != "restricted-v2" {
+			t.Fatalf("%s: got %s: %s", container, got, w.run().Succeeded().Message)
+		}
+		if !slices.ContainsFunc(w.pod().Spec.InitContainers, func(c corev1.Container) bool { return c.Name == container }) {
+			t.Errorf("the pod lacks %s", container)
+		}
 	}
-	w, _ = runWithSCCs(t, Config{OpenShift: true}, runWith("", inlineTask+", podTemplate: {securityContext: {runAsUser: 0}}"), restrictedSCC)
-	if got := w.run().Succeeded().Message; !strings.HasSuffix(got, "step-a.runAsUser: Invalid value: 0") {
-		t.Errorf("a run without transfers got the message %q", got)
+	w, _ := runWithSCCs(t, Config{OpenShift: true}, registryRun("securityContext: {runAsUser: 0}"), restrictedSCC)
+	if got := w.run().Succeeded(); got.Reason != string(crds.TaskRunReasonPodAdmissionFailed) || !strings.Contains(got.Message, "step-unnamed-0.runAsUser") {
+		t.Errorf("a run that asks for root: got %+v, want PodAdmissionFailed with the step's name", got)
 	}
 }
 

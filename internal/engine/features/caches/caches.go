@@ -23,6 +23,7 @@ import (
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/taskrun/transfer"
 	"millrace/internal/origin"
 )
 
@@ -33,7 +34,10 @@ func TaskRuns(count func(reports string), scan func(*pod.Draft) pod.StepAddition
 		Plan: planner.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime, Revise: reviseCreation},
 		Pod:  pod.Feature{Add: func(d *pod.Draft) pod.Addition { return addToPod(d, scan) }},
 
-		ObservePodInputs: observe, Rejected: dropCaches,
+		ObservePodInputs: observe,
+		Rejected: func(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
+			return transfer.AvoidRoot(&p.Notes, rejected, err) || dropCaches(p, rejected, err)
+		},
 		Completed: func(run *crds.TaskRun) {
 			if reports := run.Status.Annotations[crds.StatusCaches]; reports != "" && count != nil {
 				count(reports)

@@ -101,17 +101,6 @@ func fsGroupFlags(context *corev1.PodSecurityContext) (flags []string) {
 	return flags
 }
 
-// rootHint returns advice to append to the error if OpenShift rejects a pod because its pull and push containers run
-// as root. For other errors it returns "".
-func rootHint(run *crds.TaskRun, rejection error) string {
-	registry, _ := crds.RegistryWorkspacesOf(run.Annotations, run.Spec.Workspaces) // the pod was built from these annotations, so they are valid
-	if len(registry.Workspaces) == 0 || !strings.Contains(rejection.Error(), "runAsUser: Invalid value: 0") {
-		return ""
-	}
-	return "; registry workspaces are transferred as root: use a ServiceAccount that may use pipelines-scc, " +
-		"or set securityContext.runAsNonRoot in the pod template"
-}
-
 // mountedPaths returns the paths that the task's containers mount from each registry workspace, and which of those paths are writable.
 func mountedPaths(w workspace.Set, spec *crds.TaskSpec) (mounted, writable lostfiles.Paths) {
 	var mounts []corev1.VolumeMount

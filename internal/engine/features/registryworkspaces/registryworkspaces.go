@@ -14,12 +14,15 @@
 package registryworkspaces
 
 import (
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
 	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/engine/taskrun/transfer"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
@@ -30,6 +33,10 @@ func TaskRuns() taskrun.Feature {
 			Override: stopTransfer, Stop: saveFilesFirst, End: recordFileOutcome,
 		},
 		Pod: pod.Feature{Add: addContainers},
+
+		Rejected: func(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
+			return transfer.AvoidRoot(&p.Notes, rejected, err)
+		},
 	}
 }
 

@@ -2,7 +2,6 @@ package registryworkspaces
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
@@ -121,11 +120,8 @@ func unfinishedTransfer(o *planner.Observation) unfinished {
 	return transfer
 }
 
-// checkFiles fails a run that mounts lost files, without a retry, which would lack the same files. It also explains a rejected pod.
+// checkFiles fails a run that mounts lost files, without a retry, which would lack the same files.
 func checkFiles(pl *planner.Planner, next *crds.TaskRunStatus) (planner.Plan, bool) {
-	if pl.CreateErr != nil && planner.IsPodSecurityViolation(pl.CreateErr) {
-		pl.CreateErr = fmt.Errorf("%w%s", pl.CreateErr, rootHint(pl.Run, pl.CreateErr))
-	}
 	if pl.State != planner.Unresolved {
 		return planner.Plan{}, false
 	}

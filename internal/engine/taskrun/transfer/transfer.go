@@ -9,7 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/network/plainhttp"
 )
@@ -53,10 +55,26 @@ func AfterSteps(d *pod.Draft, c corev1.Container) corev1.Container {
 	return c
 }
 
+// rootRejected is the note of a reconcile in which admission has rejected a pod whose transfer containers run as root.
+type rootRejected bool
+
+// AvoidRoot makes the next plan try the containers as the steps' user, if their being root could be why a pod was rejected. It reports whether
+// it has. A run need not mention a user at all where admission assigns one, as OpenShift's restricted-v2 does.
+func AvoidRoot(n *notes.Set, rejected *corev1.Pod, err error) bool {
+	asksForRoot := func(c corev1.Container) bool {
+		return (c.Name == layout.PullContainer || c.Name == layout.RestoreContainer) && !*c.SecurityContext.RunAsNonRoot
+	}
+	if !planner.IsPodSecurityViolation(err) || !slices.ContainsFunc(rejected.Spec.InitContainers, asksForRoot) {
+		return false
+	}
+	n.Put(rootRejected(true))
+	return true
+}
+
 // securityContext normally chooses root, which can read and restore every user's files. If the pod or a step sets
-// runAsNonRoot, the namespace may forbid root, so the steps' user is chosen instead.
+// runAsNonRoot, the namespace may forbid root, so the steps' user is chosen instead. The same holds after AvoidRoot.
 func securityContext(d *pod.Draft) *corev1.SecurityContext {
-	context, forbidRoot := pod.RestrictedContext(crds.PodTemplate{}), d.Config.SetSecurityContext
+	context, forbidRoot := pod.RestrictedContext(crds.PodTemplate{}), d.Config.SetSecurityContext || bool(notes.Get[rootRejected](d.Notes))
 	ofPod := cmp.Or(d.Template.SecurityContext, &corev1.PodSecurityContext{})
 	isTrue := func(value *bool) bool { return value != nil && *value }
 	nonRoot := forbidRoot || isTrue(ofPod.RunAsNonRoot)
