@@ -110,6 +110,21 @@ func TestSmallMemoryLimitGetsRoomForTheFilter(t *testing.T) {
 	}
 }
 
+func TestRoomForTheFilterStaysWithinALimitRangesRatio(t *testing.T) {
+	ratio := func(in *pod.Input) {
+		in.LimitRanges = make([]corev1.LimitRange, 1)
+		fixture.Check(yaml.UnmarshalStrict([]byte("spec: {limits: [{type: Container, maxLimitRequestRatio: {memory: 4}}]}"), &in.LimitRanges[0]))
+	}
+	// A request that the LimitRange rejects without masking is not repaired.
+	for request, want := range map[string]string{"16Mi": "20Mi 80Mi", "32Mi": "32Mi 80Mi", "8Mi": "8Mi 80Mi"} {
+		step := `{image: i, command: [c], computeResources: {limits: {memory: 64Mi}, requests: {memory: ` + request + `}}, ` + fromSecret + `}`
+		r := podOf("", "{steps: ["+step+"]}", ratio).Spec.Containers[0].Resources
+		if got := r.Requests.Memory().String() + " " + r.Limits.Memory().String(); got != want {
+			t.Errorf("the request %s: got the request and limit %s, want %s", request, got, want)
+		}
+	}
+}
+
 func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
 	p := podOf("", withSecrets, nil)
 	describe := func(c corev1.Container) (parts []string) {

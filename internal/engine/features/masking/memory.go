@@ -38,8 +38,14 @@ func withRoomForFilter(d *pod.Draft, r corev1.ResourceRequirements) corev1.Resou
 		return r
 	}
 	more := corev1.ResourceList{corev1.ResourceMemory: *raised}
-	if r.Requests.Memory().Value() == limit { // keep the pod's QoS class
+	least := func(limit int64) int64 {
+		return pod.LeastRequest(d.LimitRanges, corev1.LimitTypeContainer, corev1.ResourceMemory, limit)
+	}
+	switch request, needed := r.Requests.Memory().Value(), least(raised.Value()); {
+	case request == limit: // keep the pod's QoS class
 		r.Requests = pod.MergeResourceList(r.Requests, more)
+	case request >= least(limit) && request < needed: // stay within a LimitRange's maxLimitRequestRatio
+		r.Requests = pod.MergeResourceList(r.Requests, corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(needed, resource.BinarySI)})
 	}
 	r.Limits = pod.MergeResourceList(r.Limits, more)
 	return r

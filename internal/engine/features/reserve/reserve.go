@@ -4,7 +4,6 @@ package reserve
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -64,7 +63,7 @@ func reserveLargestStep(d *pod.Draft, name corev1.ResourceName) {
 		s := share{resources: resources, wanted: pod.Amount(name, request)}
 		s.floor = s.wanted
 		if !read[container] {
-			s.floor = min(s.wanted, leastRequest(d.LimitRanges, corev1.LimitTypeContainer, name, pod.Amount(name, limit)))
+			s.floor = min(s.wanted, pod.LeastRequest(d.LimitRanges, corev1.LimitTypeContainer, name, pod.Amount(name, limit)))
 		}
 		return s
 	}
@@ -77,7 +76,7 @@ func reserveLargestStep(d *pod.Draft, name corev1.ResourceName) {
 		}
 		shares, largest, floors = append(shares, s), max(largest, s.wanted), floors+s.floor
 	}
-	total := max(largest, floors, leastRequest(d.LimitRanges, corev1.LimitTypePod, name, 0))
+	total := max(largest, floors, pod.LeastRequest(d.LimitRanges, corev1.LimitTypePod, name, 0))
 	if name == corev1.ResourceCPU {
 		for i, sidecar := range d.Spec.Sidecars {
 			s := shareOf(layout.SidecarContainer(sidecar, i), &d.Sidecars[i], pod.DefaultRequestPerStep(pod.ContainerLimits(d.LimitRanges), name, 1))
@@ -156,23 +155,6 @@ func containersWhoseRequestIsRead(d *pod.Draft, name corev1.ResourceName) map[st
 		}
 	}
 	return read
-}
-
-// leastRequest returns the smallest request that the LimitRanges allow for the given limit. A limit of 0 means the default limit.
-func leastRequest(ranges []corev1.LimitRange, kind corev1.LimitType, name corev1.ResourceName, limit int64) (least int64) {
-	limit = cmp.Or(limit, pod.DefaultLimit(ranges, name))
-	for _, r := range ranges {
-		for _, item := range r.Spec.Limits {
-			if item.Type != kind {
-				continue
-			}
-			least = max(least, pod.Amount(name, item.Min[name]))
-			if ratio := item.MaxLimitRequestRatio[name]; !ratio.IsZero() {
-				least = max(least, int64(math.Ceil(float64(limit)/ratio.AsApproximateFloat64())))
-			}
-		}
-	}
-	return least
 }
 
 func quantity(name corev1.ResourceName, n int64) resource.Quantity {

@@ -1,7 +1,9 @@
 package pod
 
 import (
+	"cmp"
 	"maps"
+	"math"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -183,6 +185,23 @@ func DefaultLimit(ranges []corev1.LimitRange, name corev1.ResourceName) (limit i
 		}
 	}
 	return limit
+}
+
+// LeastRequest returns the smallest request that the LimitRanges allow for the given limit. A limit of 0 means the default limit.
+func LeastRequest(ranges []corev1.LimitRange, kind corev1.LimitType, name corev1.ResourceName, limit int64) (least int64) {
+	limit = cmp.Or(limit, DefaultLimit(ranges, name))
+	for _, r := range ranges {
+		for _, item := range r.Spec.Limits {
+			if item.Type != kind {
+				continue
+			}
+			least = max(least, Amount(name, item.Min[name]))
+			if ratio := item.MaxLimitRequestRatio[name]; !ratio.IsZero() {
+				least = max(least, int64(math.Ceil(float64(limit)/ratio.AsApproximateFloat64())))
+			}
+		}
+	}
+	return least
 }
 
 // Amount returns a quantity in millicores or bytes.
