@@ -197,6 +197,9 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs, d *Draft, additions []
 
 	// The kubelet divides a pod's limit for termination messages among its containers, so the steps' flags depend on their number.
 	containers, helpers := len(pod.Spec.InitContainers)+len(pod.Spec.Containers), len(initializers)+len(added.Init)+len(added.Trailing)
+	if len(added.Init) > 0 && b.mayShareMessagesWithInjected() {
+		containers, helpers = containers+maxInjectedContainers, helpers+maxInjectedContainers
+	}
 	for i, step := range inputs.steps {
 		c := &pod.Spec.Containers[i]
 		c.Args = slices.Concat(b.stepPathFlags(inputs, i), overflowFlags(containers, helpers), b.entrypointArgs(step, i, terminationMessageLimit(containers)))
@@ -305,6 +308,15 @@ const (
 // terminationMessageLimit divides the pod's termination message limit among its containers. The
 // real limit is lower if a webhook injects more containers.
 func terminationMessageLimit(containers int) int { return maxPodTerminationMessageBytes / containers }
+
+// maxInjectedContainers is how many injected containers a pod with a feature's helpers leaves room for. The helpers take the share of the
+// termination messages that would otherwise absorb them. A result that does not fit beside them goes through the log; see overflowFlags.
+const maxInjectedContainers = 3
+
+// mayShareMessagesWithInjected reports whether injected containers could take the room of a result in a termination message.
+func (b podBuilder) mayShareMessagesWithInjected() bool {
+	return !b.Config.NoInjectedSidecars && !b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
+}
 
 func (b podBuilder) podLabels() map[string]string {
 	labels := map[string]string{}

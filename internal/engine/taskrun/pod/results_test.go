@@ -48,3 +48,26 @@ func TestWorkspaceCanReplaceTheResultsOrArtifactsVolume(t *testing.T) {
 		}
 	}
 }
+
+// A message between the two limits goes through the log, so a result that fits without the helpers fits beside injected containers too.
+func TestPodWithHelpersLeavesRoomForInjectedContainers(t *testing.T) {
+	helpers := Feature{Add: func(*Draft) Addition {
+		return Addition{Init: []corev1.Container{{Name: "pull"}}, Trailing: []corev1.Container{{Name: "push"}}}
+	}}
+	for _, c := range []struct {
+		name, results string
+		config        Config
+		want          string
+	}{
+		{"helpers", "[{name: r}]", Config{Features: []Feature{helpers}}, "2048 4096"},
+		{"no results", "[]", Config{Features: []Feature{helpers}}, " "},
+		{"no injection", "[{name: r}]", Config{Features: []Feature{helpers}, NoInjectedSidecars: true}, " "},
+		{"no helpers", "[{name: r}]", Config{}, " "},
+	} {
+		run := fixture.TaskRun(t, "taskSpec: {results: "+c.results+", steps: [{image: x, command: [c]}]}")
+		step := fixture.Must(Build(Input{Run: run, Spec: run.Spec.TaskSpec, ImageVolume: true, Config: c.config})).Pod.Spec.Containers[0]
+		if got := fixture.Flag(step, "-max_message") + " " + fixture.Flag(step, "-overflow_up_to"); got != c.want {
+			t.Errorf("%s: got the limits %q, want %q", c.name, got, c.want)
+		}
+	}
+}
