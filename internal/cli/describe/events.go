@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -66,7 +65,7 @@ func startActivity(pod *corev1.Pod, events []corev1.Event) string {
 		return ""
 	}
 	for _, c := range pod.Status.InitContainerStatuses {
-		if c.State.Running != nil && !strings.HasPrefix(c.Name, "sidecar-") {
+		if c.State.Running != nil && !isSidecar(pod, c.Name) {
 			return "waiting for init container " + c.Name + " to complete"
 		}
 	}

@@ -65,3 +65,25 @@ func TestTimeoutBehindAnUnreadySidecarNamesTheSidecarAndNoStep(t *testing.T) {
 	c.events[0].Count = eventBurst // the kubelet has dropped the later events
 	require.Equal(t, c.summary("run", 100).Failures[0].Step, "")
 }
+
+func TestInjectedSidecarIsNamedOnlyWhileTheStepsWaitForIt(t *testing.T) {
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	c := newCluster(t)
+	f := c.pipelineRun("run", `{tasks: [{name: a}]}`).task("a", 0).scheduled(0).running(4)
+	f.pod.Spec.Containers = []corev1.Container{{Name: "proxy"}}
+	f.pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy", State: running}}
+	require.Equal(t, c.summary("run", 10).Tasks[0].Detail, "waiting for sidecar proxy to be ready")
+
+	native := &corev1.Pod{
+		Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "proxy", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}, {Name: "workspace-pull"}}},
+		Status: corev1.PodStatus{
+			InitContainerStatuses: []corev1.ContainerStatus{{Name: "proxy", State: running, Ready: true}, {Name: "workspace-pull", State: running}},
+		},
+	}
+	require.Equal(t, unreadySidecar(native), "")
+	require.Equal(t, startActivity(native, nil), "waiting for init container workspace-pull to complete")
+
+	native.Status.InitContainerStatuses[1].State = corev1.ContainerState{}
+	native.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "workspace-push", State: running}}
+	require.Contains(t, new(Task).stepsDetail(native), "workspace-push")
+}

@@ -17,6 +17,7 @@ import (
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/retrywait"
+	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/runwarning"
 	"millrace/internal/stepusage"
 )
@@ -206,12 +207,21 @@ func unreadySidecar(pod *corev1.Pod) string {
 		return ""
 	}
 	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if name, ok := strings.CutPrefix(c.Name, "sidecar-"); ok && !c.Ready && c.State.Terminated == nil {
-			return name
+		if isSidecar(pod, c.Name) && !c.Ready && c.State.Terminated == nil {
+			return sidecarName(c.Name)
 		}
 	}
 	return ""
 }
+
+// isSidecar reports whether a container is a sidecar that the task declares, or that admission has injected.
+func isSidecar(pod *corev1.Pod, container string) bool {
+	runsBesideSteps := slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == container }) ||
+		slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == container && c.RestartPolicy != nil })
+	return strings.HasPrefix(container, layout.SidecarPrefix) || runsBesideSteps && layout.IsInjected(container)
+}
+
+func sidecarName(container string) string { return strings.TrimPrefix(container, layout.SidecarPrefix) }
 
 // steps returns the steps of an attempt whose commands ran from start to end. start is zero if none
 // ran. All step containers start together, so a step's state also depends on the step before it.
@@ -288,7 +298,7 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event)
 // A native sidecar with a startup probe keeps the steps' containers from starting at all.
 func startedUnreadySidecar(tr *crds.TaskRun, pod *corev1.Pod) string {
 	name := unreadySidecar(pod)
-	isRunning := func(c corev1.ContainerStatus) bool { return c.Name == "sidecar-"+name && c.State.Running != nil }
+	isRunning := func(c corev1.ContainerStatus) bool { return sidecarName(c.Name) == name && c.State.Running != nil }
 	if name != "" && (len(tr.Status.Steps) > 0 && tr.Status.Steps[0].Running != nil || slices.ContainsFunc(pod.Status.InitContainerStatuses, isRunning)) {
 		return name
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/logs"
+	"millrace/internal/engine/taskrun/layout"
 )
 
 // A wait holds the fields Cause and Patience of a logs.Wait.
@@ -72,7 +72,7 @@ func (t *Task) waitsFor(patience time.Duration, detail string) string {
 func (t *Task) sidecarDetail(name string, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event) string {
 	patience := logs.ShortWait
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		if probe := cmp.Or(c.StartupProbe, c.ReadinessProbe); probe != nil && c.Name == "sidecar-"+name { // the first probe often comes too early
+		if probe := cmp.Or(c.StartupProbe, c.ReadinessProbe); probe != nil && sidecarName(c.Name) == name { // the first probe often comes too early
 			patience = min(max(patience, time.Duration(probe.PeriodSeconds)*time.Second*3/2), logs.RoutineWait)
 		}
 	}
@@ -98,8 +98,8 @@ func (t *Task) stepsDetail(pod *corev1.Pod) string {
 	}
 	if pod != nil {
 		for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-			if c.State.Running != nil && !strings.HasPrefix(c.Name, "step-") {
-				return t.waitsFor(2*logs.ShortWait, "waiting for sidecar "+strings.TrimPrefix(c.Name, "sidecar-")+" to stop")
+			if c.State.Running != nil && !layout.IsStep(c.Name) && !layout.IsInjected(c.Name) { // a run never waits for an injected sidecar to stop
+				return t.waitsFor(2*logs.ShortWait, "waiting for sidecar "+sidecarName(c.Name)+" to stop")
 			}
 		}
 	}

@@ -45,6 +45,11 @@ func IsTrailing(container string) bool {
 	return container == ResultsSidecarName || container == PushContainer || container == SaveContainer
 }
 
+// IsInjected reports whether admission has added a regular container or a native sidecar, such as a service mesh's proxy.
+func IsInjected(container string) bool {
+	return !IsStep(container) && !IsTrailing(container) && !strings.HasPrefix(container, SidecarPrefix)
+}
+
 // Parts of the entrypoint's command line. Package status looks for them in a pod's spec.
 const (
 	Entrypoint       = crds.PathBin + "/entrypoint"

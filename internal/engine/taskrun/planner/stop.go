@@ -106,10 +106,14 @@ func (pl *Planner) cleanUpCompletedRun() Plan {
 
 // StopReason returns Tekton's reason and message for a run that is Cancelled or TimedOut.
 func (pl *Planner) StopReason() (crds.TaskRunReason, string) {
+	reason, message := crds.TaskRunReasonTimedOut, pl.timeoutMessage()
 	if pl.State == Cancelled {
-		return crds.TaskRunReasonCancelled, strings.TrimSpace(fmt.Sprintf("TaskRun %q was cancelled. %s", pl.Run.Name, pl.Run.Spec.StatusMessage))
+		reason, message = crds.TaskRunReasonCancelled, strings.TrimSpace(fmt.Sprintf("TaskRun %q was cancelled. %s", pl.Run.Name, pl.Run.Spec.StatusMessage))
 	}
-	return crds.TaskRunReasonTimedOut, pl.timeoutMessage()
+	if pl.OwnsPod() { // the pod is about to be deleted, and with it the only trace of an injected sidecar
+		message = strings.TrimSuffix(message+"\n"+status.InjectedSidecarWait(pl.Pod), "\n")
+	}
+	return reason, message
 }
 
 func (pl *Planner) timeoutMessage() string {

@@ -2,6 +2,7 @@ package status
 
 import (
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -45,11 +46,20 @@ func truncatedResultsFailure(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResult
 		}
 		if names := possiblyTruncatedResults(terminated.Message, spec, status.Name, raw); len(names) > 0 {
 			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit,
-				`result "%s" is too large: the kubelet truncated the termination message of %q to %d bytes; %s`,
-				strings.Join(names, `", "`), status.Name, len(terminated.Message), largeResultAdvice)
+				`result "%s" is too large: the kubelet truncated the termination message of %q to %d bytes%s; %s`,
+				strings.Join(names, `", "`), status.Name, len(terminated.Message), injectedShare(pod), largeResultAdvice)
 		}
 	}
 	return nil
+}
+
+// injectedShare names an injected sidecar as the cause of a truncated message, because the same task passes in other namespaces.
+func injectedShare(pod *corev1.Pod) string {
+	native := slices.DeleteFunc(slices.Clone(pod.Spec.InitContainers), func(c corev1.Container) bool { return !isNativeSidecar(c) })
+	if c, ok := find(slices.Concat(native, pod.Spec.Containers), func(c corev1.Container) bool { return layout.IsInjected(c.Name) }); ok {
+		return fmt.Sprintf(", because injected containers such as %q share the pod's limit", c.Name)
+	}
+	return ""
 }
 
 var entryKeyPattern = regexp.MustCompile(`\{"key":"([^"]+)"`)

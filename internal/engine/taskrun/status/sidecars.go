@@ -135,24 +135,44 @@ func hasReadyAnnotation(pod *corev1.Pod) bool { return pod.Annotations[crds.Anno
 // NeedsReadyAnnotation reports whether the controller should now set the pod's ready annotation: it
 // is not set yet, and every declared or injected sidecar is ready or has finished.
 func NeedsReadyAnnotation(pod *corev1.Pod) bool {
+	return !hasReadyAnnotation(pod) && len(UnreadySidecars(pod)) == 0
+}
+
+// UnreadySidecars returns the container names of the declared and injected sidecars that keep the first step from starting.
+func UnreadySidecars(pod *corev1.Pod) (names []string) {
 	if hasReadyAnnotation(pod) {
-		return false
-	}
-	for _, c := range pod.Spec.Containers {
-		status, _ := findContainerStatus(pod.Status.ContainerStatuses, c.Name)
-		if !layout.IsStep(c.Name) && !layout.IsTrailing(c.Name) && !status.Ready && status.State.Terminated == nil {
-			return false
-		}
+		return nil
 	}
 	// Check native sidecars too: the kubelet starts the steps without waiting for their readiness.
 	for _, c := range pod.Spec.InitContainers {
 		status, _ := findContainerStatus(pod.Status.InitContainerStatuses, c.Name)
 		finished := lastTermination(status) != nil && lastTermination(status).ExitCode == 0
 		if isNativeSidecar(c) && c.ReadinessProbe != nil && !status.Ready && !finished {
-			return false
+			names = append(names, c.Name)
 		}
 	}
-	return true
+	for _, c := range pod.Spec.Containers {
+		status, _ := findContainerStatus(pod.Status.ContainerStatuses, c.Name)
+		if !layout.IsStep(c.Name) && !layout.IsTrailing(c.Name) && !status.Ready && status.State.Terminated == nil {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// InjectedSidecarWait returns a message if a started pod's steps wait for an injected sidecar, or else "". Nothing else in the run's
+// status shows such a sidecar. It does not fail the run, because the sidecar may recover, for example when its mesh does.
+func InjectedSidecarWait(pod *corev1.Pod) string {
+	name, found := find(UnreadySidecars(pod), layout.IsInjected)
+	if !found || !PodStarted(pod) {
+		return ""
+	}
+	state := "is not ready"
+	if w := ContainerStatus(pod, name).State.Waiting; w != nil && w.Reason != "" {
+		state = "is waiting with the reason " + w.Reason
+	}
+	return fmt.Sprintf("no step has started, because the injected sidecar %q %s; if this lasts, check its log and the pod's events, "+
+		"or exempt the run's pods from the injection", name, state)
 }
 
 func isSupervisedSidecar(pod *corev1.Pod, container string) bool {

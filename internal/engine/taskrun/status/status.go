@@ -19,7 +19,7 @@ func Running(status crds.TaskRunStatus, pod *corev1.Pod) (crds.TaskRunStatus, cr
 	if status.TaskSpec != nil {
 		status.Steps = readResults(pod, nil).addToStepStates(status.TaskSpec, status.Steps)
 	}
-	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+	condition := InProgress(crds.TaskRunReasonRunning, cmp.Or(InjectedSidecarWait(pod), "Not all Steps in the Task have finished executing"))
 	if IsPending(pod) && len(stuckContainers(pod)) > 0 {
 		condition, _ = PendingCondition(pod)
 	}
