@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
+	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 )
 
@@ -28,6 +30,15 @@ const (
 		"and queue the PipelineRun instead of its pods"
 	errStorageLimit IneligibleError = "a policy limits the storage for its caches; set that limit in the task or a LimitRange instead"
 )
+
+// rejectionReason explains a rejected waiting pod. The server's message may quote any part of the pod, so only its reason is shown.
+func rejectionReason(err error) IneligibleError {
+	if planner.IsPodSecurityViolation(err) { // only the TaskRun's own pod is tried again with transfer containers that are not root
+		return "Pod Security or an SCC rejected its waiting pod; for a task with a cache or a registry workspace, set runAsNonRoot in the pod template"
+	}
+	return IneligibleError(fmt.Sprintf("the API server rejected its waiting pod as %s; check the namespace's quota and admission policies",
+		apierrors.ReasonForError(err)))
+}
 
 // explanation returns the warning for a task that gets no waiting pod.
 func explanation(task string, because error) string {

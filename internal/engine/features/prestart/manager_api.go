@@ -229,9 +229,7 @@ func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcomi
 	case call.IsAnswer(err) && !apierrors.IsConflict(err): // a Conflict means that concurrent creates updated a ResourceQuota
 		m.parts.Count(waitingpod.Rejected)
 		log.Info("The waiting pod was rejected; the TaskRun will create its own", "err", err)
-		// The server's message may quote any part of the pod, so only its reason is shown.
-		return attempt{closed: true}, IneligibleError(fmt.Sprintf("the API server rejected its waiting pod as %s; "+
-			"check the namespace's quota and admission policies", apierrors.ReasonForError(err)))
+		return attempt{closed: true}, rejectionReason(err)
 	default:
 		log.Info("Cannot create a waiting pod", "err", err)
 		return attempt{tries: tries + 1, notBefore: time.Now().Add(errorRetry << tries)}, nil

@@ -162,8 +162,11 @@ func TestFailedDeleteBacksOff(t *testing.T) {
 func TestPodCreateRetriesAreBounded(t *testing.T) {
 	const rejected = `create b-pod, rejected, task "b" is not prestarted, because the API server rejected its waiting pod as Forbidden; ` +
 		"check the namespace's quota and admission policies"
+	const asRoot = `create b-pod, rejected, task "b" is not prestarted, because Pod Security or an SCC rejected its waiting pod; ` +
+		"for a task with a cache or a registry workspace, set runAsNonRoot in the pod template"
 	for want, err := range map[string]error{
 		rejected:       apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("exceeded quota")),
+		asRoot:         apierrors.NewForbidden(corev1.Resource("pods"), "b-pod", errors.New("violates PodSecurity")),
 		"create b-pod": apierrors.NewAlreadyExists(corev1.Resource("pods"), "b-pod"),
 		strings.Repeat("create b-pod, ", 4) + "create b-pod": io.ErrUnexpectedEOF,
 	} {
