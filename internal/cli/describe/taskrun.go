@@ -184,7 +184,9 @@ func firstCommandStart(tr *crds.TaskRun, attempt crds.TaskRunStatus, pod *corev1
 			return time.Time{}
 		}
 		// The controller stopped the step while it was still waiting for the sidecars.
-		if first.Terminated.ContainerID == "" && len(attempt.Sidecars) > 0 && pod != nil && pod.Annotations[crds.AnnotationReady] == "" {
+		condition, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
+		declared := len(attempt.Sidecars) > 0 && pod != nil && pod.Annotations[crds.AnnotationReady] == ""
+		if first.Terminated.ContainerID == "" && (declared || strings.Contains(condition.Message, "\n"+layout.AwaitsInjected)) {
 			return time.Time{}
 		}
 		return started.Time

@@ -171,8 +171,8 @@ func InjectedSidecarWait(pod *corev1.Pod) string {
 	if w := ContainerStatus(pod, name).State.Waiting; w != nil && w.Reason != "" {
 		state = "is waiting with the reason " + w.Reason
 	}
-	return fmt.Sprintf("no step has started, because the injected sidecar %q %s; if this lasts, check its log and the pod's events, "+
-		"or exempt the run's pods from the injection", name, state)
+	return fmt.Sprintf("%s %q %s; if this lasts, check its log and the pod's events, or exempt the run's pods from the injection",
+		layout.AwaitsInjected, name, state)
 }
 
 func isSupervisedSidecar(pod *corev1.Pod, container string) bool {
