@@ -258,13 +258,14 @@ func (s space) meshProblemsAreNamed(cli, stoppedRepository string, native bool) 
 	}
 	create("unready", "unready: always", "")
 	if !native {
-		create("pull", `millrace.dev/workspace-inputs: '{"repository": "`+stoppedRepository+`", "workspaces": [{"name": "w", "bindings": ["w"], "inputs": ["sha256:`+
-			strings.Repeat("0", 64)+`"]}]}'`, "{name: w, emptyDir: {}}")
+		create("pull", `millrace.dev/workspace-inputs: '{"repository": "`+stoppedRepository+`", `+
+			`"workspaces": [{"name": "w", "bindings": ["w"], "inputs": ["sha256:`+strings.Repeat("0", 64)+`"]}]}'`, "{name: w, emptyDir: {}}")
 		create("cache", "millrace.dev/cache: deps=/deps, millrace.dev/cache-repository: '"+stoppedRepository+"/caches'", "")
 		s.completes("taskrun/cache", "", "Succeeded")
 		s.expectParts(strings.Join(strings.Fields(s.cliOutput(cli, 0, "describe", "cache")), " "), "CacheFailed", remedy)
 		s.untilField("taskrun/pull", "{.status.conditions[0].message}", remedy)
-		s.timeOut("taskrun/pull")
+		// End the retries early. On a slow machine the pull may have given up already, so the patch may be rejected.
+		_, _ = s.try("", "patch", "taskrun/pull", "--type=merge", "--as="+controller, "-p", `{"spec": {"timeout": "1s"}}`)
 		s.completes("taskrun/pull", "", "WorkspacePullFailed", remedy)
 	}
 	s.untilField("taskrun/unready", "{.status.conditions[0].message}", unready)

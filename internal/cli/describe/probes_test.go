@@ -75,8 +75,9 @@ func TestInjectedSidecarIsNamedOnlyWhileTheStepsWaitForIt(t *testing.T) {
 	f.pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "proxy", State: running}}
 	require.Equal(t, c.summary("run", 10).Tasks[0].Detail, "waiting for sidecar proxy to be ready")
 
+	always := corev1.ContainerRestartPolicyAlways
 	native := &corev1.Pod{
-		Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "proxy", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}, {Name: "workspace-pull"}}},
+		Spec: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "proxy", RestartPolicy: &always}, {Name: "workspace-pull"}}},
 		Status: corev1.PodStatus{
 			InitContainerStatuses: []corev1.ContainerStatus{{Name: "proxy", State: running, Ready: true}, {Name: "workspace-pull", State: running}},
 		},

@@ -175,7 +175,8 @@ internal/engine/taskrun/status: [crds, internal/base/collect, internal/base/logc
 internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/api/validation,
   internal/engine/childname, internal/engine/resolution, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/workspace,
   internal/engine/variables, internal/runwarning, test/util/cputime, test/util/fixture]
-internal/engine/taskrun/transfer: [crds, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/network/plainhttp, test/util/fixture]
+internal/engine/taskrun/transfer: [crds, internal/base/notes, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/network/plainhttp, test/util/fixture]
 internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
 internal/engine/taskrun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
 internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/reference, internal/api/validation, internal/base/kubeletvars,
@@ -278,8 +279,8 @@ internal/cli/definitions: [crds, internal/api/reference, internal/api/validation
   internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
   internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep,
-  internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/keptlog, internal/origin, internal/retrymemory,
-  internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+  internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/engine/taskrun/layout, internal/keptlog,
+  internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
@@ -416,8 +417,8 @@ hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
 test/cachetools: [internal/base/buildtools, internal/base/cachespec, internal/files/layers, test/util/require]
-test/e2e: [crds, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/stepusage, test/util/audit, test/util/cgroup, test/util/fixture,
-  test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
+test/e2e: [crds, internal/base/cachespec, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/runwarning, internal/stepusage,
+  test/util/audit, test/util/cgroup, test/util/fixture, test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
