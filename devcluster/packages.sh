@@ -5,7 +5,7 @@
 #   Debian        containerd
 #   compiled      imgserver, relay, pause, volumes
 #
-# "packages.sh crun" installs only conda-forge's crun.
+# "packages.sh crun" installs only conda-forge's crun, and its runc for pods in a user namespace.
 set -euo pipefail
 source "$(dirname "$0")/lib.sh"
 
@@ -58,6 +58,7 @@ mkdir -p "$packaged/bin"
 lock "$packaged/lock"
 if [ "${1:-}" = crun ]; then
   [ -x "$packaged/crun/bin/crun" ] || from_conda_forge crun crun=1.27
+  [ -x "$packaged/runc/bin/runc" ] || from_conda_forge runc runc=1.4
   exit
 fi
 install_kubernetes

@@ -72,6 +72,12 @@ disabled_plugins = [
         BinaryName = "$(command -v "$OCI_RUNTIME")"
         SystemdCgroup = false
 Y
+  # A pod with hostUsers: false needs ID-mapped mounts, which conda-forge's crun and Debian's runc 1.1 cannot create.
+  [ "$OCI_RUNTIME" != crun ] || cat >>"$config/containerd.toml" <<Y
+    [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.userns]
+      runtime_type = "io.containerd.runc.v2"
+      options = {BinaryName = "$packaged/runc/bin/runc", SystemdCgroup = false}
+Y
 }
 
 start_runtime() {
