@@ -59,15 +59,13 @@ spec:
         env:
         - name: IMAGE
           value: $(params.image)
+        - name: HOME
+          value: /tekton/home
         securityContext:
           runAsUser: 0
           capabilities:
-            add:
-            - SETFCAP
-          seccompProfile:
-            type: Unconfined
-          appArmorProfile:
-            type: Unconfined
+            drop: [ALL]
+            add: [SETUID, SETGID, SETFCAP]
         script: |
           buildah --storage-driver=vfs build --isolation=chroot --tag "$IMAGE" .
           buildah --storage-driver=vfs push --digestfile "$(results.IMAGE_DIGEST.path)" "$IMAGE"

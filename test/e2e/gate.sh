@@ -66,12 +66,23 @@ unit_packages() {
   unpack_sshd
 }
 
+# image_builders installs the Buildah and ko of docs/guides/build-image.md from conda-forge. Without them, that guide's tests skip.
+image_builders() {
+  local client specs=(buildah=1.43 libsqlite ko=0.18.1) # Buildah's package lacks its dependency on SQLite
+  client=$(type -P micromamba || type -P mamba || type -P conda) || return 0
+  [ "$(cat .build/builders/specs 2>/dev/null)" != "${specs[*]}" ] || return 0
+  rm -rf .build/builders
+  "$client" create --quiet --yes --prefix "$PWD/.build/builders" --override-channels --channel conda-forge "${specs[@]}"
+  echo "${specs[*]}" >.build/builders/specs
+}
+
 # cluster_programs builds or installs everything that the cluster and its tests run.
 cluster_programs() {
   make_image
   build_test_programs
   if [ -n "$all_e2e" ]; then
-    devcluster/install.sh openssh-client git ca-certificates buildah
+    devcluster/install.sh openssh-client git ca-certificates
+    image_builders
     unpack_registry
   fi
   [ "$BINARIES" != compiled ] || make -C devcluster build

@@ -48,8 +48,14 @@ var pageBlock = regexp.MustCompile("(?ms)(?:`([\\w./-]+)`:\n\n)?^```(\\w*) ?(\\S
 // It saves any other block to the file that the page names just before the block. Failing that, it saves a block that quotes examples/x.yaml as x.yaml.
 func (s pageShell) follow(page string) {
 	s.t.Helper()
+	s.followText(page, readDoc(s.t, page))
+}
+
+// followText is like follow, for a part of a page.
+func (s pageShell) followText(page, markdown string) {
+	s.t.Helper()
 	commands := 0
-	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(s.t, page), -1) {
+	for _, block := range pageBlock.FindAllStringSubmatch(markdown, -1) {
 		switch file, language, source, text := block[1], block[2], block[3], block[4]; {
 		case language == "sh":
 			commands++

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,6 +84,24 @@ func WithDirectories(t *testing.T, image v1.Image, path string, dirs ...string) 
 		image, err = mutate.Config(image, v1.Config{Cmd: []string{"sh"}, Env: []string{"PATH=" + path + ":/usr/bin:/bin"}})
 	}
 	if err != nil {
+		t.Fatal(err)
+	}
+	return image
+}
+
+// WithEnv sets variables, given as NAME=value, in an image's environment.
+func WithEnv(t *testing.T, image v1.Image, variables ...string) v1.Image {
+	t.Helper()
+	file, err := image.ConfigFile()
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := file.Config.DeepCopy()
+	for _, variable := range variables {
+		name, _, _ := strings.Cut(variable, "=")
+		config.Env = append(slices.DeleteFunc(config.Env, func(old string) bool { return strings.HasPrefix(old, name+"=") }), variable)
+	}
+	if image, err = mutate.Config(image, *config); err != nil {
 		t.Fatal(err)
 	}
 	return image
