@@ -243,7 +243,7 @@ internal/cli: [crds, fifo, handler, indexer, internal/base/secretmarks, internal
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
-  internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/testserver]
+  internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/caches: [crds, internal/base/buildtools, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
   internal/cli/terminal, internal/controller/config/option, internal/engine/resolution, internal/engine/runclient, reconcile/call]
