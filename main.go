@@ -269,16 +269,17 @@ func (a *app) watchCustomRuns() {
 }
 
 // watchNodes enqueues the TaskRuns on a node when its readiness changes, so that they can report it. The transform strips the whole
-// status, but the Ready condition remains as a facet. A single-namespace installation watches no Nodes, because it lacks the RBAC permission.
+// status, but the Ready condition and the runtime remain as facets. A single-namespace installation watches no Nodes,
+// because it lacks the RBAC permission.
 func (a *app) watchNodes() {
 	if a.Config.WatchNamespace != "" {
 		return
 	}
 	cache := indexer.New("nodes")
 	nodes := runs.NewNodes(cache, a.pods.Indexer, a.nodeFacets)
-	a.nodeState = nodes.State
+	a.nodeState, a.nodesLackImageVolumes = nodes.State, runs.NewRuntimes(cache, a.nodeFacets).LackImageVolumes
 	informer := a.newInformer(a.API.Core, "nodes", stages{
-		Reflector: reflector.Config{Kind: "Node", Format: wire.Protobuf, Facets: []wire.Facet{a.nodeFacets.NodeReady}},
+		Reflector: reflector.Config{Kind: "Node", Format: wire.Protobuf, Facets: []wire.Facet{a.nodeFacets.NodeReady, a.nodeFacets.NodeRuntime}},
 		Transform: transform.Cut(wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"}),
 		Indexer:   cache,
 		Handlers:  handlers{nodes.EnqueueTaskRuns(a.taskRunController.queue)},

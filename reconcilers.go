@@ -61,6 +61,7 @@ func (a *app) buildTaskRunReconciler() {
 			Pod:            indexer.Read[corev1.Pod](a.pods.Indexer).Get,
 			PreviousNode:   coschedule.PreviousNodes(a.pods.Indexer),
 			NodeState:      a.nodeState,
+			NoImageVolumes: a.nodesLackImageVolumes,
 			KnownPod:       a.pods.Known,
 			TaskRuns:       a.taskRuns.Indexer,
 			Pods:           a.pods.Indexer,

@@ -66,6 +66,18 @@ func TestFailedImageVolumeChangesOnlyItsOwnNamespace(t *testing.T) {
 	}
 }
 
+func TestFirstPodHasAnInitContainerIfNoNodeHasImageVolumes(t *testing.T) {
+	if containerRuntime(t) != runtimeDocker {
+		t.Skip("needs Docker")
+	}
+	t.Parallel()
+	s := newSpace(t)
+	s.create(fmt.Sprintf(echoRun, "first"))
+	s.untilReason("first", "Succeeded")
+	s.wantField("pod/first-pod", ".spec.initContainers[*].name", "prepare")
+	s.wantField("events", `.items[?(@.reason=="Failed")].message`, "")
+}
+
 func TestRunFailsIfTheRuntimeRefusesItsSandbox(t *testing.T) {
 	t.Parallel()
 	var spec, want string

@@ -15,14 +15,15 @@ import (
 )
 
 // NodeFacets are the fields that [Nodes] reads.
-type NodeFacets struct{ NodeReady, PodNode, PodPhase wire.Facet }
+type NodeFacets struct{ NodeReady, NodeRuntime, PodNode, PodPhase wire.Facet }
 
 // NewNodeFacets returns the fields (facets) that the Node and pod informers must extract from each object.
 func NewNodeFacets() NodeFacets {
 	return NodeFacets{
-		NodeReady: wire.NewFacetOf[corev1.Node]("status.conditions[type=Ready].status"),
-		PodNode:   wire.NewFacetOf[corev1.Pod]("spec.nodeName"),
-		PodPhase:  wire.NewFacetOf[corev1.Pod]("status.phase"),
+		NodeReady:   wire.NewFacetOf[corev1.Node]("status.conditions[type=Ready].status"),
+		NodeRuntime: wire.NewFacetOf[corev1.Node]("status.nodeInfo.containerRuntimeVersion"),
+		PodNode:     wire.NewFacetOf[corev1.Pod]("spec.nodeName"),
+		PodPhase:    wire.NewFacetOf[corev1.Pod]("status.phase"),
 	}
 }
 

@@ -106,6 +106,9 @@ func (r *Reconciler) newPass(key types.NamespacedName) *Pass {
 	p := &Pass{Key: key, Config: r.currentConfig(), API: r.parts.Client, r: r, store: &r.store}
 	p.Workspaces = workspace.Config{DefaultBinding: p.Config.WorkspaceBinding, ClaimName: placement.ClaimName}
 	mode, mayFallBack := r.modeSelector.selectMode(p.Config.Mode, key.Namespace, time.Now())
+	if none := r.parts.Caches.NoImageVolumes; mayFallBack && none != nil && none() {
+		mode = ModeInitContainer
+	}
 	p.ImageVolume, p.MayFallBack, p.Images = mode == ModeImageVolume, mayFallBack, map[string]pod.ImageLookup{}
 	return p
 }
