@@ -30,7 +30,7 @@ type app struct {
 	// Views of the caches.
 	activeTaskRuns, activePipelineRuns runs.Active
 	nodeState                          func(name string) string // nil if Nodes are not watched
-	nodesLackImageVolumes              func() bool              // likewise
+	avoidImageVolumes                  func() bool              // likewise
 
 	taskRunController, pipelineRunController controller
 	taskRunReconciler                        *taskrun.Reconciler

@@ -277,7 +277,7 @@ func (a *app) watchNodes() {
 	}
 	cache := indexer.New("nodes")
 	nodes := runs.NewNodes(cache, a.pods.Indexer, a.nodeFacets)
-	a.nodeState, a.nodesLackImageVolumes = nodes.State, runs.NewRuntimes(cache, a.nodeFacets).LackImageVolumes
+	a.nodeState, a.avoidImageVolumes = nodes.State, runs.NewRuntimes(cache, a.nodeFacets).AvoidImageVolumes
 	informer := a.newInformer(a.API.Core, "nodes", stages{
 		Reflector: reflector.Config{Kind: "Node", Format: wire.Protobuf, Facets: []wire.Facet{a.nodeFacets.NodeReady, a.nodeFacets.NodeRuntime}},
 		Transform: transform.Cut(wire.Path{"status"}, wire.Path{"metadata", "managedFields"}, wire.Path{"metadata", "annotations"}),

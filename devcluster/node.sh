@@ -180,4 +180,5 @@ start_runtime
 wait_for 300 "$RUNTIME" runtime_ready
 run kubelet "$bin/kubelet" --config="$config/kubelet.yaml" --kubeconfig="$node/pki/kubelet${worker:+-$worker}.kubeconfig" \
   --root-dir="$node/kubelet" --cert-dir="$node/kubelet/pki" --hostname-override="${worker:-localhost}" --node-ip="$address"
-wait
+# If a supplied runtime crashes, the node stops, so that status.sh shows it and up.sh starts it again.
+if [ "$RUNTIME" = containerd ]; then wait; else wait -n; fi

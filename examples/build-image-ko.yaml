@@ -44,6 +44,7 @@ spec:
       - {name: GOTOOLCHAIN, value: auto} # download a newer Go if go.mod requires one
       args: [$(params.image), $(params.package)]
       script: |
+        case ${1##*/} in *:*) ;; *) echo "The param image needs a tag, as in $1:v1" >&2; exit 1 ;; esac
         cd /workspace/source
         pushed=$(KO_DOCKER_REPO="${1%:*}" ko build --bare --tags "${1##*:}" -- "$2")
         printf %s "$1" > "$(results.IMAGE_URL.path)"

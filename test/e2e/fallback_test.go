@@ -36,13 +36,14 @@ spec:
 `
 
 func TestInitContainerIsUsedIfPolicyRejectsImageVolumes(t *testing.T) {
-	needsKubernetes(t, "1.35", "image volumes are off by default before that")
+	needsImageVolumes(t)
 	expectFallback(t, "Validating", "validationActions: [Deny]",
 		`validations: [{expression: "object.spec.volumes.all(v, !has(v.image))", message: no image volumes, reason: Forbidden}]`)
 }
 
 func TestInitContainerIsUsedIfPolicyRemovesImageVolumes(t *testing.T) {
 	needsKubernetes(t, "1.36", usesMutatingPolicy)
+	needsImageVolumes(t)
 	expectFallback(t, "Mutating", "", `reinvocationPolicy: Never
   mutations:
   - patchType: JSONPatch

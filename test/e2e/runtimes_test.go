@@ -23,35 +23,37 @@ func containerRuntime(t *testing.T) string {
 	return name
 }
 
-// skipOn skips a test whose set-up does not work with the runtime.
-func skipOn(t *testing.T, runtime, because string) {
+func needsImageVolumes(t *testing.T) {
 	t.Helper()
-	if containerRuntime(t) == runtime {
-		t.Skipf("not on %s, because %s", runtime, because)
+	needsKubernetes(t, "1.35", "image volumes are off by default before that")
+	if runtime := containerRuntime(t); runtime == runtimeCRIO || runtime == runtimeDocker {
+		t.Skipf("needs image volumes, which Millrace does not use on %s", runtime)
 	}
 }
 
-func TestStepThatCannotStartDoesNotTurnOffImageVolumes(t *testing.T) {
-	needsKubernetes(t, "1.35", "image volumes are off by default before that")
-	skipOn(t, runtimeDocker, "it has no image volumes")
+// With an image volume, the second run would crash CRI-O.
+func TestStepThatCannotStartFailsOnlyItsOwnRun(t *testing.T) {
 	t.Parallel()
-	s := newSpace(t)
-	s.create(runYAML("TaskRun", "broken", `taskSpec: {volumes: [{name: v, emptyDir: {}}],
-  steps: [{image: busybox, volumeMounts: [{name: v, mountPath: /etc/group}], script: echo}]}`))
-	reason := "StepFailed"
+	s, reason := newSpace(t), "StepFailed"
 	if containerRuntime(t) == runtimeCRIO {
 		reason = "PodCreationFailed"
 	}
-	s.completes("taskrun/broken", "", reason, "etc/group")
-
-	s.create(fmt.Sprintf(echoRun, "later"))
-	s.untilReason("later", "Succeeded")
-	s.wantField("pod/later-pod", ".spec.initContainers[*].name", "")
+	initContainers := func(run string) string {
+		s.create(fmt.Sprintf(echoRun, run))
+		s.untilReason(run, "Succeeded")
+		return s.field("pod/"+run+"-pod", "{.spec.initContainers[*].name}")
+	}
+	before := initContainers("before")
+	s.create(runYAML("TaskRun", "mount", `taskSpec: {volumes: [{name: v, emptyDir: {}}],
+  steps: [{image: busybox, volumeMounts: [{name: v, mountPath: /etc/group}], script: echo}]}`))
+	s.create(runYAML("TaskRun", "directory", `taskSpec: {steps: [{image: busybox, workingDir: /etc/passwd, script: echo}]}`))
+	s.completes("taskrun/mount", "", reason, "etc/group")
+	s.completes("taskrun/directory", "", "not a directory")
+	require.Equal(t, initContainers("after"), before)
 }
 
 func TestFailedImageVolumeChangesOnlyItsOwnNamespace(t *testing.T) {
-	needsKubernetes(t, "1.35", "image volumes are off by default before that")
-	skipOn(t, runtimeDocker, "it has no image volumes")
+	needsImageVolumes(t)
 	t.Parallel()
 	// The runtime's message names the entrypoint, as it does on a node that starts containers without their image volumes.
 	s, other := newSpace(t), newSpace(t)
@@ -66,9 +68,9 @@ func TestFailedImageVolumeChangesOnlyItsOwnNamespace(t *testing.T) {
 	}
 }
 
-func TestFirstPodHasAnInitContainerIfNoNodeHasImageVolumes(t *testing.T) {
-	if containerRuntime(t) != runtimeDocker {
-		t.Skip("needs Docker")
+func TestFirstPodHasAnInitContainerOnCRIOAndDocker(t *testing.T) {
+	if runtime := containerRuntime(t); runtime != runtimeCRIO && runtime != runtimeDocker {
+		t.Skip("needs CRI-O or Docker")
 	}
 	t.Parallel()
 	s := newSpace(t)
@@ -80,17 +82,19 @@ func TestFirstPodHasAnInitContainerIfNoNodeHasImageVolumes(t *testing.T) {
 
 func TestRunFailsIfTheRuntimeRefusesItsSandbox(t *testing.T) {
 	t.Parallel()
-	var spec, want string
+	var objects, spec, want string
 	switch containerRuntime(t) {
 	case runtimeCRIO:
-		spec, want = "taskSpec: {steps: [{image: busybox, computeResources: {limits: {memory: 8Mi}}, script: echo}]}", "Raise the memory limits"
+		// The pod has a limit of its own only if the init container has one too.
+		objects = "{apiVersion: v1, kind: LimitRange, metadata: {name: tiny}, spec: {limits: [{type: Container, default: {memory: 8Mi}}]}}\n"
+		spec, want = "taskSpec: {steps: [{image: busybox, script: echo}]}", "Raise the memory limits"
 	case runtimeDocker:
 		spec, want = "podTemplate: {hostUsers: false}, taskSpec: {steps: [{image: busybox, script: echo}]}", "Remove hostUsers"
 	default:
 		t.Skip("needs CRI-O or Docker")
 	}
 	s := newSpace(t)
-	s.create(runYAML("TaskRun", "refused", spec))
+	s.create(objects + runYAML("TaskRun", "refused", spec))
 	s.completes("taskrun/refused", "", "PodCreationFailed", want)
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -224,6 +225,10 @@ func entrypointMode(ctx context.Context, cfg config.Config, core rest.Interface)
 	mode := taskrun.Mode(cfg.EntrypointMode)
 	if mode != taskrun.ModeAuto {
 		return mode, nil
+	}
+	// A single-namespace installation cannot read Nodes, so it goes by its own node. CRI-O gives every container this file; see runs.Runtimes.
+	if _, err := os.Stat("/run/.containerenv"); err == nil && cfg.WatchNamespace != "" {
+		return taskrun.ModeInitContainer, nil
 	}
 	result := core.Get().AbsPath("/version").Do(ctx)
 	if err := result.Error(); err != nil { // unlike Raw, Error includes the server's message

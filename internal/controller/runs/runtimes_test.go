@@ -11,10 +11,10 @@ import (
 	"millrace/wire"
 )
 
-func TestImageVolumesAreSkippedOnlyIfEveryNodeLacksThem(t *testing.T) {
+func TestImageVolumesAreAvoidedIfEveryNodeLacksThemOrOneMayCrash(t *testing.T) {
 	for runtimes, want := range map[string]bool{
-		"": false, "docker://20.10.24+dfsg1": true, "containerd://2.0.5-k3s2 containerd://1.6.20~ds1 cri-o://1.30.4": true,
-		"containerd://2.1.0": false, "cri-o://1.31.0": false, "containerd://Unknown": false,
+		"": false, "docker://20.10.24+dfsg1": true, "containerd://2.0.5-k3s2 containerd://1.6.20~ds1": true,
+		"containerd://2.1.0": false, "containerd://2.4.0 cri-o://1.37.0": true, "containerd://Unknown": false,
 		"docker://28.2.2 containerd://2.4.0": false, "docker://28.2.2 kwok-v0.7.0": false,
 	} {
 		facets, cache := NewNodeFacets(), indexer.New("nodes")
@@ -25,7 +25,7 @@ func TestImageVolumesAreSkippedOnlyIfEveryNodeLacksThem(t *testing.T) {
 			require.NoError(t, err)
 			cache.Apply(fifo.Entry{Key: o.Own().Key(), Deltas: []fifo.Delta{{Type: fifo.Updated, Object: o.Own(), UID: o.UID()}}})
 		}
-		if got := r.LackImageVolumes(); got != want {
+		if got := r.AvoidImageVolumes(); got != want {
 			t.Errorf("nodes with %q: got %t, want %t", runtimes, got, want)
 		}
 	}

@@ -55,8 +55,8 @@ type Caches struct {
 	PreviousNode func(namespace, group string) string
 	// NodeState describes a node that is not ready, such as "is unreachable", or returns "". It may be nil.
 	NodeState func(name string) string
-	// NoImageVolumes reports whether no node can mount an image volume. It may be nil.
-	NoImageVolumes func() bool
+	// AvoidImageVolumes reports whether the nodes' runtimes rule image volumes out. It may be nil.
+	AvoidImageVolumes func() bool
 
 	// TaskRuns and Pods are the caches that must reflect a run's writes before its next reconcile.
 	TaskRuns reconcile.Cache

@@ -106,7 +106,7 @@ func (r *Reconciler) newPass(key types.NamespacedName) *Pass {
 	p := &Pass{Key: key, Config: r.currentConfig(), API: r.parts.Client, r: r, store: &r.store}
 	p.Workspaces = workspace.Config{DefaultBinding: p.Config.WorkspaceBinding, ClaimName: placement.ClaimName}
 	mode, mayFallBack := r.modeSelector.selectMode(p.Config.Mode, key.Namespace, time.Now())
-	if none := r.parts.Caches.NoImageVolumes; mayFallBack && none != nil && none() {
+	if avoid := r.parts.Caches.AvoidImageVolumes; mayFallBack && avoid != nil && avoid() {
 		mode = ModeInitContainer
 	}
 	p.ImageVolume, p.MayFallBack, p.Images = mode == ModeImageVolume, mayFallBack, map[string]pod.ImageLookup{}

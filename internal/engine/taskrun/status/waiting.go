@@ -127,7 +127,8 @@ func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 			"Failed to create pod due to config error: %s %q: %s", w.containerKind, w.name, w.message)
 	default:
 		return failure.Newf(crds.TaskRunReasonPodCreationFailed,
-			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s."`, w.containerKind, w.name, run.Name, w.message)
+			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s." Check its command, workingDir, mounts and memory limit.`,
+			w.containerKind, w.name, run.Name, strings.TrimSpace(w.message))
 	}
 }
 
