@@ -33,7 +33,11 @@ func TestTaskRunWaitsForInjectedSidecarAndStopsItAfterSteps(t *testing.T) {
 	})
 	s.create(strings.ReplaceAll(scenario(t, "injected-sidecar"), "spec-mesh", s.ns))
 	pod := s.untilReason("waits", "Succeeded").Status.PodName
-	if r := s.untilReason("cut", "TaskRunResultLargerThanAllowedLimit"); !strings.Contains(r.Status.Conditions[0].Message, `result "r"`) {
+	want := `result "r"`                                                    // the kubelet has truncated it
+	if s.field("pod/"+pod, "{.spec.initContainers[*].name}") == "prepare" { // with that container's share gone, the step itself finds no room
+		want = `"r" has 3400 bytes`
+	}
+	if r := s.untilReason("cut", "TaskRunResultLargerThanAllowedLimit"); !strings.Contains(r.Status.Conditions[0].Message, want) {
 		t.Errorf("the condition does not name the result: %s", r)
 	}
 	eventually(t, "the injected sidecar to stop", func() bool {

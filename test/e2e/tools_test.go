@@ -26,7 +26,8 @@ func TestMetricsCloudEventsPruneAndLintWork(t *testing.T) {
 	}))
 	s.must("create", "configmap", "config-events", "--from-literal=sink=http://"+sink)
 	s.must("create", "configmap", "config-observability", "--from-literal=metrics.count.enable-reason=true")
-	s.installWith([]string{"pruning"}, "--prune-interval=1s")
+	// This installation cannot see whether the nodes have image volumes. If they do not, it would create a second pod, which the metrics count.
+	s.installWith([]string{"pruning"}, "--prune-interval=1s", "--entrypoint-mode=init-container")
 
 	const ours = "managedBy: " + localOwner + ", "
 	s.create(runYAML("Pipeline", "release", "tasks: [{name: build, taskSpec: {steps: [{image: busybox, command: ['true']}]}}]") +

@@ -24,7 +24,7 @@ func TestExecTriesAWebSocketFirstExceptOnDocker(t *testing.T) {
 				return
 			}
 			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, `{"status": {"containerStatuses": [{"containerID": "%s://1"}]}}`, runtime)
+			_, _ = fmt.Fprintf(w, `{"status": {"containerStatuses": [{"containerID": "%s://1"}]}}`, runtime)
 		}))
 		config := &rest.Config{Host: server.URL}
 		c := &Client{REST: config, API: typedcorev1.NewForConfigOrDie(config).RESTClient(), Namespace: "team"}

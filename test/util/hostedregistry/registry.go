@@ -163,7 +163,7 @@ func (r *Registry) serve(w http.ResponseWriter, request *http.Request) {
 		_, _ = fmt.Fprintf(w, `{"token": "%d"}`, r.generation)
 	case kind == GetBlob && r.profile.Redirects:
 		location := fmt.Sprintf("%s%s?signature=%d&drop=%t", r.storage, request.URL.Path, r.generation, e.drop)
-		http.Redirect(w, request, location, http.StatusTemporaryRedirect)
+		http.Redirect(w, request, location, http.StatusTemporaryRedirect) //nolint:gosec // the host is that of the test's own storage
 	default:
 		r.forward(w, request, e.drop)
 	}

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -48,15 +49,9 @@ func (pl *Planner) updateStatusFromPod() Plan {
 		// Write the step states. If the status shows no started step, the deleted pod is recreated.
 		return pl.reportRunning("the pod is being deleted", runStatus)
 	}
-	if sidecarErr := status.CrashLoopingSidecar(pod); sidecarErr != nil {
-		return pl.failUnstartablePod(runStatus, sidecarErr)
-	}
-	if sandboxErr := status.SandboxFailure(pod, pl.Run, pl.Events.WarningFor(pod.UID)); sandboxErr != nil {
-		return pl.failUnstartablePod(runStatus, sandboxErr)
-	}
 	startErr, failAt := status.StartFailure(pod, pl.Run, pl.Clock.Now, pl.Config.GracePeriods)
-	if startErr != nil {
-		return pl.failUnstartablePod(runStatus, startErr)
+	if failed := cmp.Or(status.CrashLoopingSidecar(pod), status.SandboxFailure(pod, pl.Run, pl.Events.WarningFor(pod.UID)), startErr); failed != nil {
+		return pl.failUnstartablePod(runStatus, failed)
 	}
 	var p Plan
 	if status.IsPending(pod) && !status.PodStarted(pod) {
