@@ -3,10 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"unicode"
 )
@@ -57,7 +55,7 @@ func (c credentialConfig) writeFiles() (credentialFiles, error) {
 	if err := c.addDockerConfig(files); err != nil {
 		return nil, fmt.Errorf("encoding the Docker config: %w", err)
 	}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
+	for _, name := range sortedNames(files) {
 		if err := writeCredential(filepath.Join(c.outputDir, name), files[name], 0o755); err != nil {
 			logf("cannot write %s to %s: %v", name, c.outputDir, err)
 		}

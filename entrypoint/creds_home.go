@@ -7,9 +7,17 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sort"
 	"strings"
 	"syscall"
 )
+
+// sortedNames uses a sort that the standard library links anyway. Package slices would add its own copy to the binary.
+func sortedNames[V any](files map[string]V) []string {
+	names := sort.StringSlice(slices.Collect(maps.Keys(files)))
+	sort.Sort(names)
+	return names
+}
 
 // setUpCredentials writes the credential files and copies them to HOME, creating HOME if necessary.
 //
@@ -21,7 +29,7 @@ func (s stepRunner) setUpCredentials() error {
 	if err != nil || home == "" {
 		return err
 	}
-	names := slices.Sorted(maps.Keys(files))
+	names := sortedNames(files)
 	if s.isMissingInLastingVolume(home) && !slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, ".docker/") }) {
 		names = slices.DeleteFunc(names, func(name string) bool { return filepath.Dir(name) == "." })
 	}
