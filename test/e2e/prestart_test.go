@@ -267,11 +267,11 @@ spec:
 				t.Errorf("%s-%s logged %q, want %q", name, task, got, want)
 			}
 		}
-		if containerRuntime(t) == runtimeCRIO { // it never creates a container that cannot start, so there is no exit code
-			s.completes("taskrun/"+name+"-file", "", "PodCreationFailed", `the step "t"`)
-		} else {
-			s.wantField("taskrun/"+name+"-file", ".status.steps[1].terminated.exitCode", "128")
+		code := "128" // in a prestarted pod, the entrypoint finds the mistake instead of the runtime
+		if other := map[string]string{runtimeCRIO: "1", runtimeDocker: "127"}[containerRuntime(t)]; name == "plain" && other != "" {
+			code = other
 		}
+		s.wantField("taskrun/"+name+"-file", ".status.steps[1].terminated.exitCode", code)
 	}
 	for task, uid := range pods {
 		s.wantField("pod/early-"+task+"-pod", ".metadata.uid", uid)

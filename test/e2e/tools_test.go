@@ -27,7 +27,8 @@ func TestMetricsCloudEventsPruneAndLintWork(t *testing.T) {
 	s.must("create", "configmap", "config-events", "--from-literal=sink=http://"+sink)
 	s.must("create", "configmap", "config-observability", "--from-literal=metrics.count.enable-reason=true")
 	// This installation cannot see whether the nodes have image volumes. If they do not, it would create a second pod, which the metrics count.
-	s.installWith([]string{"pruning"}, "--prune-interval=1s", "--entrypoint-mode=init-container")
+	s.installWith([]string{"pruning"}, "--prune-interval=1s",
+		"    - {op: add, path: /spec/template/spec/containers/0/args/-, value: --entrypoint-mode=init-container}")
 
 	const ours = "managedBy: " + localOwner + ", "
 	s.create(runYAML("Pipeline", "release", "tasks: [{name: build, taskSpec: {steps: [{image: busybox, command: ['true']}]}}]") +
