@@ -30,7 +30,7 @@ import (
 func stubModule(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	write(t, filepath.Join(dir, "go.mod"), "module millrace\n\ngo 1.26.0\n")
+	write(t, filepath.Join(dir, "go.mod"), "module millrace\n\ngo 1.27.0\n")
 	write(t, filepath.Join(dir, "main.go"), "package main\n\nvar version string\n\nfunc main() { println(version) }\n")
 	write(t, filepath.Join(dir, "entrypoint", "cel", "main.go"), "package main\n\nfunc main() {}\n")
 	write(t, filepath.Join(dir, "entrypoint", "local", "main.go"), "package main\n\nfunc main() {}\n")

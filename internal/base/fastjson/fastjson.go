@@ -8,12 +8,12 @@ package fastjson
 import (
 	"encoding"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"reflect"
 	"regexp"
 	"strings"
 	"sync"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	kjson "sigs.k8s.io/json"
 )
 

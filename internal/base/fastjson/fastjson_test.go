@@ -59,7 +59,7 @@ func TestOpaqueValueSurvivesARoundTrip(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("got %#v, %v, want %#v", got, err, want)
 	}
-	if raw, err := Marshal(got); err != nil || string(raw) != text {
+	if raw, err := json.Marshal(got); err != nil || string(raw) != text {
 		t.Errorf("got %s, %v, want %s", raw, err, text)
 	}
 }

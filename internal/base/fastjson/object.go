@@ -3,10 +3,9 @@ package fastjson
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 	kjson "sigs.k8s.io/json"
 )
 
@@ -21,9 +20,6 @@ func Object(raw []byte, opaquePath ...string) (object map[string]any, err error)
 	err = kjson.UnmarshalCaseSensitivePreserveInts(raw, &object)
 	return object, err
 }
-
-// Marshal is equivalent to json.Marshal, and faster for untyped objects and for a json.RawMessage.
-func Marshal(value any) ([]byte, error) { return jsonv1.Marshal(value) }
 
 type untypedValue struct {
 	value      any

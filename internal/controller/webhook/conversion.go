@@ -83,5 +83,5 @@ func convertObject(raw []byte, toVersion string) ([]byte, error) {
 	if metadata, ok := converted["metadata"].(map[string]any); ok && managed {
 		metadata[managedFields] = managers
 	}
-	return fastjson.Marshal(converted)
+	return json.Marshal(converted)
 }

@@ -3,6 +3,7 @@ package webhook
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,7 +16,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/api/validation"
-	"millrace/internal/base/fastjson"
 )
 
 // These URL paths must match the webhook configurations and CRDs.
@@ -177,7 +177,7 @@ func (e *reviewHandler) respond(w http.ResponseWriter, r *http.Request) (code in
 	if err != nil {
 		return asHTTPError(err).response()
 	}
-	if body, err = fastjson.Marshal(result); err != nil {
+	if body, err = json.Marshal(result); err != nil {
 		return asHTTPError(err).response()
 	}
 	return http.StatusOK, body

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"charm.land/cvt"
 	"github.com/charmbracelet/x/ansi"
-	"github.com/charmbracelet/x/vt"
 	"github.com/creack/pty"
 )
 
@@ -26,7 +26,7 @@ type Terminal struct {
 	closed chan struct{} // closed when all output has been interpreted
 
 	mu          sync.Mutex
-	emulator    *vt.Emulator
+	emulator    *cvt.Emulator
 	raw         strings.Builder
 	interpreted int // how many bytes of raw the emulator has received
 }
@@ -34,7 +34,7 @@ type Terminal struct {
 // Start starts cmd in a terminal of the given size, which becomes each of cmd's standard streams that is nil. The command is killed when the test ends.
 func Start(tb testing.TB, cmd *exec.Cmd, columns, rows int) *Terminal {
 	tb.Helper()
-	t := &Terminal{tb: tb, cmd: cmd, closed: make(chan struct{}), emulator: vt.NewEmulator(columns, rows)}
+	t := &Terminal{tb: tb, cmd: cmd, closed: make(chan struct{}), emulator: cvt.NewEmulator(columns, rows)}
 	var err error
 	t.master, err = pty.StartWithSize(cmd, &pty.Winsize{Cols: uint16(columns), Rows: uint16(rows)})
 	t.must(err)
