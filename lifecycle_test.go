@@ -272,11 +272,10 @@ func TestLeaderIsReadyWhileWaitingForShardedReplicasToStop(t *testing.T) {
 	setup := func(i *installation) {
 		i.flags = []string{"--leader-elect=true"}
 		holder, lasts, now := "b", int32(3600), metav1.NowMicro()
-		claim := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		claim := &coordinationv1.Lease{
 			Namespace: "tekton-pipelines", Name: "millrace-shard-0",
 			Labels:      map[string]string{"app.kubernetes.io/component": "sharding", "app.kubernetes.io/part-of": "millrace"},
-			Annotations: map[string]string{"millrace/claim": shard.Range{}.String()},
-		}}
+			Annotations: map[string]string{"millrace/claim": shard.Range{}.String()}}
 		claim.Spec.HolderIdentity, claim.Spec.LeaseDurationSeconds, claim.Spec.RenewTime = &holder, &lasts, &now
 		i.create("leases", claim)
 	}

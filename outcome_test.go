@@ -108,12 +108,12 @@ func runOnBoth(t *testing.T, files *realFiles, seed schedule.Seed) *apiserver.Se
 		files.check(err)
 	}
 	create("configmaps", &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "tekton-pipelines", Name: "feature-flags"}, Data: map[string]string{"enable-api-fields": "alpha"},
+		Namespace: "tekton-pipelines", Name: "feature-flags", Data: map[string]string{"enable-api-fields": "alpha"},
 	})
 	for _, side := range [][2]string{{"volume", crds.NoWorkspaceRepository}, {"registry", "registry.example/ci"}} {
 		var run crds.PipelineRun
 		files.check(yaml.UnmarshalStrict([]byte(files.pipeline.yaml(side[0], side[1])), &run))
-		create("serviceaccounts", &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: side[0], Name: "default"}})
+		create("serviceaccounts", &corev1.ServiceAccount{Namespace: side[0], Name: "default"})
 		create("pipelineruns", &run)
 	}
 	cluster, stopCluster := context.WithCancel(t.Context())

@@ -45,7 +45,7 @@ func withStoredRecords(t *testing.T, file string, test func(restoredNamespace)) 
 	namespace := list.Items[0].GetNamespace()
 	installWith(t, apiserver.Config{}, func(i *installation) {
 		i.host.Registry = unreachable{}
-		i.create("namespaces", &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+		i.create("namespaces", &corev1.Namespace{Name: namespace})
 		for _, object := range list.Items {
 			time.Sleep(time.Until(object.GetCreationTimestamp().Add(time.Minute)))
 			object.SetResourceVersion("")

@@ -620,7 +620,7 @@ func sshSecret(t *testing.T, address string) *secretServer {
 	if err := errors.Join(keyErr, hostErr, err); err != nil {
 		t.Fatalf("create an SSH key: %v", err)
 	}
-	return &secretServer{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, Data: map[string][]byte{
+	return &secretServer{APIVersion: "v1", Kind: "Secret", Data: map[string][]byte{
 		corev1.SSHAuthPrivateKey: pem.EncodeToMemory(block), "known_hosts": []byte(knownhosts.Line([]string{address}, hostKey)),
 	}}
 }

@@ -49,7 +49,7 @@ func TestEmbeddedCustomTaskKeepsItsSpec(t *testing.T) {
 	if !task.IsCustom() || string(written) != text {
 		t.Errorf("custom %t, written %s", task.IsCustom(), written)
 	}
-	if (&EmbeddedTask{TaskSpec: TaskSpec{Steps: []Step{{Image: "busybox"}}}}).IsCustom() {
+	if (&EmbeddedTask{Steps: []Step{{Image: "busybox"}}}).IsCustom() {
 		t.Error("steps are taken for a custom task")
 	}
 }

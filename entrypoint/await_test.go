@@ -105,7 +105,8 @@ func FuzzParseLateValues(f *testing.F) {
 		if err != nil {
 			return
 		}
-		encoded, _ := json.Marshal(args)
+		encoded, err := json.Marshal(args)
+		must(t, err)
 		again, _, err := parseLateValues(fmt.Appendf(nil, `[{"args":%s}]`, encoded), "0", nil)
 		if err != nil || !slices.Equal(args, again) {
 			t.Errorf("%q became %q, %v", args, again, err)

@@ -80,7 +80,7 @@ func FuzzPart(f *testing.F) {
 		f.Add(raw, key)
 		f.Add(" "+raw, key)
 	}
-	s := stepRunner{podLayout: podLayout{runDir: f.TempDir(), stepContainers: []string{"step-a"}}}
+	s := stepRunner{runDir: f.TempDir(), stepContainers: []string{"step-a"}}
 	dir, _ := s.stepResultsDir("step-a")
 	must(f, os.MkdirAll(dir, 0o755))
 	f.Fuzz(func(t *testing.T, raw, key string) {

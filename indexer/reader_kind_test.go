@@ -25,12 +25,12 @@ func cacheOfKind(tb testing.TB, format wire.Format, apiVersion, kind string) *in
 	x := indexerWith(tb)
 	for _, name := range []string{"a", "b"} {
 		object := metav1.PartialObjectMetadata{
-			TypeMeta:   metav1.TypeMeta{APIVersion: apiVersion, Kind: kind},
-			ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: name, Labels: map[string]string{"app": "web"}},
+			APIVersion: apiVersion, Kind: kind,
+			Namespace: "n", Name: name, Labels: map[string]string{"app": "web"},
 		}
 		raw, jsonErr := json.Marshal(object)
 		body, bodyErr := object.Marshal()
-		envelope, envelopeErr := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: apiVersion, Kind: kind}, Raw: body}).Marshal()
+		envelope, envelopeErr := (&runtime.Unknown{APIVersion: apiVersion, Kind: kind, Raw: body}).Marshal()
 		if format == wire.Protobuf {
 			raw = append([]byte("k8s\x00"), envelope...)
 		}

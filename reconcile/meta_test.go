@@ -102,9 +102,8 @@ func TestSetControllerReferenceReplacesStaleReferenceAndKeepsOthers(t *testing.T
 	}
 	stranger := metav1.OwnerReference{APIVersion: "v1", Kind: "ConfigMap", Name: "c", UID: "2"}
 	stale := metav1.OwnerReference{APIVersion: "examples.millrace.dev/v1beta1", Kind: "Foo", Name: "foo", UID: "1"}
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "ci", Name: "p", OwnerReferences: []metav1.OwnerReference{stale, stranger},
-	}}
+	pod := &corev1.Pod{
+		Namespace: "ci", Name: "p", OwnerReferences: []metav1.OwnerReference{stale, stranger}}
 	for range 2 { // the second call must not add a duplicate
 		if err := reconcile.SetControllerReference(foo, fooKind, pod); err != nil {
 			t.Fatal(err)

@@ -78,10 +78,8 @@ func Example() {
 	defer server.Close()
 	client, err := rest.RESTClientFor(&rest.Config{
 		Host: server.URL, APIPath: "/api", QPS: -1, // no rate limit: the reflector paces itself
-		ContentConfig: rest.ContentConfig{
-			GroupVersion:         &schema.GroupVersion{Version: "v1"},
-			NegotiatedSerializer: serializer.NewCodecFactory(scheme()),
-		},
+		GroupVersion:         &schema.GroupVersion{Version: "v1"},
+		NegotiatedSerializer: serializer.NewCodecFactory(scheme()),
 	})
 	if err != nil {
 		fmt.Println(err)

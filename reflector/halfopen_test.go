@@ -116,11 +116,9 @@ func startBehindProxy(t *testing.T, cfg Config) (*freezableProxy, *watchServer) 
 	t.Cleanup(server.Close)
 	w := newFreezableProxy(t, server.Listener.Addr().String())
 	client := clientFor(t, &rest.Config{
-		Host: "https://" + w.Addr().String(),
-		Dial: new(net.Dialer).DialContext, // bypasses client-go's transport cache, so the HTTP/2 environment variables are read again
-		TLSClientConfig: rest.TLSClientConfig{
-			CAData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
-		},
+		Host:   "https://" + w.Addr().String(),
+		Dial:   new(net.Dialer).DialContext, // bypasses client-go's transport cache, so the HTTP/2 environment variables are read again
+		CAData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}),
 	})
 	ctx, cancel := context.WithCancel(quietContext(t))
 	done := make(chan error, 1)

@@ -121,11 +121,11 @@ func (r *Reflector) checkSinkWithSample(t metav1.TypeMeta) {
 
 // protobufSample returns an object of type t that has only a name.
 func protobufSample(t metav1.TypeMeta) (*wire.Object, error) {
-	body, err := (&metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "sample"}}).Marshal()
+	body, err := (&metav1.PartialObjectMetadata{Name: "sample"}).Marshal()
 	if err != nil {
 		return nil, err
 	}
-	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: t.APIVersion, Kind: t.Kind}, Raw: body}
+	envelope := runtime.Unknown{APIVersion: t.APIVersion, Kind: t.Kind, Raw: body}
 	raw, err := envelope.Marshal()
 	if err != nil {
 		return nil, err

@@ -35,7 +35,7 @@ func binaryOf(t *testing.T, o runtime.Object, kind string) []byte {
 }
 
 func aPod(name, resourceVersion string) *corev1.Pod {
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "default", UID: "u", ResourceVersion: resourceVersion}}
+	return &corev1.Pod{Name: name, Namespace: "default", UID: "u", ResourceVersion: resourceVersion}
 }
 
 // binaryEvent returns an action that sends one protobuf watch event.
@@ -73,7 +73,7 @@ const (
 func TestProtobufResponsesAreRead(t *testing.T) {
 	end := aPod("", "9")
 	end.Annotations = map[string]string{metav1.InitialEventsAnnotationKey: "true"}
-	page := binaryOf(t, &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "20"}, Items: []corev1.Pod{*aPod("a", "12")}}, "PodList")
+	page := binaryOf(t, &corev1.PodList{ResourceVersion: "20", Items: []corev1.Pod{*aPod("a", "12")}}, "PodList")
 	runScenario(t, Config{Format: wire.Protobuf}, []response{
 		{binaryEvent(t, "ADDED", aPod("a", "5")), binaryEvent(t, "BOOKMARK", end), pause(time.Minute), binaryEvent(t, "MODIFIED", aPod("a", "12"))},
 		{fail(410, expiredStatus)},

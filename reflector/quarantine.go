@@ -65,7 +65,7 @@ func (q *quarantine) add(refusal Refusal, now time.Time) (added, ok bool) {
 			q.entries = map[types.NamespacedName]*quarantineEntry{}
 		}
 		added = true
-		e = &quarantineEntry{Quarantined: Quarantined{Key: refusal.Key, Since: now, Next: now.Add(refetchBaseDelay)}}
+		e = &quarantineEntry{Key: refusal.Key, Since: now, Next: now.Add(refetchBaseDelay)}
 		q.entries[refusal.Key] = e
 	}
 	q.lastRejectionSeq++

@@ -25,8 +25,8 @@ func protobufEvents(frames ...[]byte) *wire.EventReader {
 func protobufBookmark(tb testing.TB, rv string, annotations map[string]string) []byte {
 	tb.Helper()
 	return framed(tb, "BOOKMARK", encodeProtobuf(tb, &corev1.Pod{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{ResourceVersion: rv, Annotations: annotations},
+		APIVersion: "v1", Kind: "Pod",
+		ResourceVersion: rv, Annotations: annotations,
 	}))
 }
 

@@ -88,11 +88,11 @@ func ExampleNewFacet() {
 // This example strips fields from a protobuf object. Fields under spec cannot be stripped, because Cut does not know their field numbers.
 func ExampleObject_Cut_protobuf() {
 	sent := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "web", Namespace: "shop", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}},
-		Spec:       corev1.PodSpec{NodeName: "n1"},
+		Name: "web", Namespace: "shop", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl"}},
+		Spec: corev1.PodSpec{NodeName: "n1"},
 	}
 	body, _ := sent.Marshal()
-	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: body}
+	envelope := runtime.Unknown{APIVersion: "v1", Kind: "Pod", Raw: body}
 	rest, _ := envelope.Marshal()
 	o, err := wire.Scan(wire.Protobuf, append([]byte("k8s\x00"), rest...))
 	fmt.Println(o, err)

@@ -160,7 +160,7 @@ func FuzzProtobufFacets(f *testing.F) {
 	f.Add(envelope(f, slices.Concat(phase("first"), tagged(3, 2, tagged(2, 2, nil)))))
 	ready := tagged(3, 2, tagged(2, 2, tagged(1, 2, []byte("Ready"))))
 	f.Add(envelope(f, slices.Concat(ready, ready)))
-	f.Add(append([]byte("k8s\x00"), marshalled(f, &runtime.Unknown{TypeMeta: runtime.TypeMeta{Kind: "Node"}, Raw: tagged(1, 2, tagged(1, 2, []byte("a")))})...))
+	f.Add(append([]byte("k8s\x00"), marshalled(f, &runtime.Unknown{Kind: "Node", Raw: tagged(1, 2, tagged(1, 2, []byte("a")))})...))
 	s := wire.NewScanner(podFacets...)
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		o, err := s.Scan(wire.Protobuf, raw)

@@ -74,8 +74,8 @@ func frame(tb testing.TB, content []byte) []byte {
 func podEvent(tb testing.TB, kind, name, rv string) []byte {
 	tb.Helper()
 	return framed(tb, kind, encodeProtobuf(tb, &corev1.Pod{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: name, ResourceVersion: rv},
+		APIVersion: "v1", Kind: "Pod",
+		Namespace: "n", Name: name, ResourceVersion: rv,
 	}))
 }
 
@@ -92,7 +92,7 @@ func podOf(tb testing.TB, raw []byte) *corev1.Pod {
 
 // randomPod returns a pod with a random subset of its metadata fields set.
 func randomPod(r *rand.Rand) *corev1.Pod {
-	p := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}}
+	p := &corev1.Pod{APIVersion: "v1", Kind: "Pod"}
 	maybe := func(set func()) {
 		if r.IntN(4) > 0 {
 			set()

@@ -37,7 +37,7 @@ func TestTypeCheckRejectsFieldPathDefinedForAnotherKindOrAPIVersion(t *testing.T
 
 // Guarantee 12: a scanner that extracts a Service field must fail on a protobuf Pod. It must not return the Pod field that has the same field number.
 func TestExtractingServiceFieldFromProtobufPodReturnsErrWrongKind(t *testing.T) {
-	pod := encodeProtobuf(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Spec: corev1.PodSpec{RestartPolicy: "Never"}})
+	pod := encodeProtobuf(t, &corev1.Pod{APIVersion: "v1", Kind: "Pod", Spec: corev1.PodSpec{RestartPolicy: "Never"}})
 	for _, only := range []string{"", "Pod"} {
 		scanner := wire.NewScanner(wire.NewFacetOf[corev1.Service]("spec.clusterIP")) // Same protobuf field number as a Pod's restartPolicy.
 		scanner.Only(only)

@@ -35,26 +35,26 @@ func protobufList(r io.Reader) ([]*wire.Object, wire.ListMeta, error) {
 func listOf(tb testing.TB, kind string, body ...[]byte) []byte {
 	tb.Helper()
 	return append([]byte("k8s\x00"), marshalled(tb, &runtime.Unknown{
-		TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: kind},
-		Raw:      bytes.Join(body, nil),
+		APIVersion: "v1", Kind: kind,
+		Raw: bytes.Join(body, nil),
 	})...)
 }
 
 func item(tb testing.TB, name string) []byte {
 	tb.Helper()
-	return tagged(2, 2, marshalled(tb, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+	return tagged(2, 2, marshalled(tb, &corev1.Pod{Name: name}))
 }
 
 var aPodList = func() *corev1.PodList {
 	left := int64(3)
 	list := &corev1.PodList{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PodList"},
-		ListMeta: metav1.ListMeta{ResourceVersion: "77", Continue: "next", RemainingItemCount: &left},
+		APIVersion: "v1", Kind: "PodList",
+		ResourceVersion: "77", Continue: "next", RemainingItemCount: &left,
 	}
 	for i := range 3000 {
 		list.Items = append(list.Items, corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("pod-%d", i), Namespace: "ci", Labels: map[string]string{"app": "web"}},
-			Spec:       corev1.PodSpec{NodeName: strings.Repeat("n", i%300)},
+			Name: fmt.Sprintf("pod-%d", i), Namespace: "ci", Labels: map[string]string{"app": "web"},
+			Spec: corev1.PodSpec{NodeName: strings.Repeat("n", i%300)},
 		})
 	}
 	return list
@@ -206,8 +206,8 @@ func TestProtobufNonListIsRejected(t *testing.T) {
 
 func TestEmptyProtobufListIsAccepted(t *testing.T) {
 	items, about, err := protobufList(bytes.NewReader(encodeProtobuf(t, &corev1.PodList{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PodList"},
-		ListMeta: metav1.ListMeta{ResourceVersion: "7"},
+		APIVersion: "v1", Kind: "PodList",
+		ResourceVersion: "7",
 	})))
 	if err != nil || len(items) != 0 || about.ResourceVersion != "7" {
 		t.Errorf("%d items, %+v, %v", len(items), about, err)

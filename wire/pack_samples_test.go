@@ -82,11 +82,11 @@ func (s samples) pod() *corev1.Pod {
 	}
 	expiry := int64(3607)
 	p.Spec.Volumes = append(p.Spec.Volumes,
-		corev1.Volume{Name: token, VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{
+		corev1.Volume{Name: token, Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{
 			{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{ExpirationSeconds: &expiry, Path: "token"}},
-			{ConfigMap: &corev1.ConfigMapProjection{LocalObjectReference: corev1.LocalObjectReference{Name: "kube-root-ca.crt"},
+			{ConfigMap: &corev1.ConfigMapProjection{Name: "kube-root-ca.crt",
 				Items: []corev1.KeyToPath{{Key: "ca.crt", Path: "ca.crt"}}}},
-		}}}})
+		}}})
 	mounts = append(mounts, corev1.VolumeMount{Name: token, ReadOnly: true, MountPath: "/var/run/secrets/kubernetes.io/serviceaccount"})
 	for i := range 2 + s.IntN(5) {
 		name, image, container := fmt.Sprint("step-", s.of("clone", "build", "test", "push", "report"), i), s.of(images...), s.hex(64)
@@ -111,7 +111,8 @@ func (s samples) pod() *corev1.Pod {
 	}
 	grace := int64(30)
 	p.Spec.RestartPolicy, p.Spec.TerminationGracePeriodSeconds, p.Spec.DNSPolicy = "Never", &grace, "ClusterFirst"
-	p.Spec.ServiceAccountName, p.Spec.DeprecatedServiceAccount, p.Spec.NodeName, p.Spec.SchedulerName = "default", "default", node, "default-scheduler"
+	p.Spec.ServiceAccountName, p.Spec.NodeName, p.Spec.SchedulerName = "default", node, "default-scheduler"
+	p.Spec.DeprecatedServiceAccount = "default" //nolint:staticcheck // real pods still have it
 	p.Spec.Tolerations = []corev1.Toleration{
 		{Key: "node.kubernetes.io/not-ready", Operator: "Exists", Effect: "NoExecute", TolerationSeconds: &expiry},
 		{Key: "node.kubernetes.io/unreachable", Operator: "Exists", Effect: "NoExecute", TolerationSeconds: &expiry},

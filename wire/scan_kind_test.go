@@ -16,8 +16,8 @@ import (
 // objects of other kinds are invalid. A list item without a kind gets its kind from the list.
 func TestScannerRestrictedToOneKindRejectsOthers(t *testing.T) {
 	about := metav1.ObjectMeta{Namespace: "ci", Name: "b", ResourceVersion: "7"}
-	asPod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: about}
-	asMap := &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: about}
+	asPod := &corev1.Pod{APIVersion: "v1", Kind: "Pod", ObjectMeta: about}
+	asMap := &corev1.ConfigMap{APIVersion: "v1", Kind: "ConfigMap", ObjectMeta: about}
 	otherKind := `{"kind":"ConfigMap","apiVersion":"v1","metadata":{"namespace":"ci","name":"b","resourceVersion":"7"}}`
 
 	var scanner wire.Scanner

@@ -166,11 +166,11 @@ func parseSources(flags *flag.FlagSet, args []string) (given sources, _ error) {
 		return nil
 	})
 	flags.Func("public", "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {
-		i := strings.LastIndexByte(value, '=')
-		if i < 0 {
+		original, duplicate, ok := strings.CutLast(value, "=")
+		if !ok {
 			return errors.New("want PATH=COPY")
 		}
-		publicCopies[value[:i]] = value[i+1:]
+		publicCopies[original] = duplicate
 		return nil
 	})
 	if err := flags.Parse(args); err != nil {

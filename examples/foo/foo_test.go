@@ -116,15 +116,15 @@ func (c *cluster) expect(what, got, want string) {
 
 func hello() *Foo {
 	return &Foo{
-		TypeMeta:   metav1.TypeMeta{APIVersion: fooVersion().String(), Kind: "Foo"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},
-		Spec:       FooSpec{Image: "busybox", Replicas: 2, Port: 8080},
+		APIVersion: fooVersion().String(), Kind: "Foo",
+		Namespace: key.Namespace, Name: key.Name,
+		Spec: FooSpec{Image: "busybox", Replicas: 2, Port: 8080},
 	}
 }
 
 // service returns a Service with the Foo's name and no owner.
 func service() *corev1.Service {
-	return &corev1.Service{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"}, ObjectMeta: hello().ObjectMeta}
+	return &corev1.Service{APIVersion: "v1", Kind: "Service", ObjectMeta: hello().ObjectMeta}
 }
 
 func TestFooCreatesChildrenAndReportsStatus(t *testing.T) {

@@ -77,7 +77,7 @@ func TestFinalTutorialControllerRecoversFromEachChaptersFailure(t *testing.T) {
 			expect(healthy)
 		},
 		"child's name is taken": func(ctx context.Context, l *lab.Lab, start func(), expect func(string)) {
-			other := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "pod-" + string(l.Pod("web").UID)}, Data: map[string]string{"image": "other"}}
+			other := &corev1.ConfigMap{Name: "pod-" + string(l.Pod("web").UID), Data: map[string]string{"image": "other"}}
 			_, err := l.Client.ConfigMaps(lab.Namespace).Create(ctx, other, metav1.CreateOptions{})
 			lab.Check(err)
 			start()

@@ -18,8 +18,8 @@ import (
 
 func customRun(name, kind, duration string) *crds.CustomRun {
 	return &crds.CustomRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
+		APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun,
+		Namespace: "default", Name: name,
 		Spec: crds.CustomRunSpec{
 			CustomRef: &crds.TaskRef{APIVersion: "example.dev/v1", Kind: kind},
 			Params:    crds.Params{{Name: "duration", Value: crds.NewString(duration)}},

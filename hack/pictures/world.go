@@ -73,16 +73,16 @@ func taskRun(ns string, n int) *crds.TaskRun {
 		script += " exit=1"
 	}
 	return &crds.TaskRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "tekton.dev/v1", Kind: crds.KindTaskRun},
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("build-%d", n)},
-		Spec:       crds.TaskRunSpec{TaskSpec: steps(script, "fetch", "build", "test")},
+		APIVersion: "tekton.dev/v1", Kind: crds.KindTaskRun,
+		Namespace: ns, Name: fmt.Sprintf("build-%d", n),
+		Spec: crds.TaskRunSpec{TaskSpec: steps(script, "fetch", "build", "test")},
 	}
 }
 
 func pipeline(ns string) *crds.Pipeline {
 	p := &crds.Pipeline{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "tekton.dev/v1", Kind: crds.KindPipeline},
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "release"},
+		APIVersion: "tekton.dev/v1", Kind: crds.KindPipeline,
+		Namespace: ns, Name: "release",
 	}
 	for _, name := range []string{"lint", "unit", "image", "deploy"} {
 		p.Spec.Tasks = append(p.Spec.Tasks, crds.PipelineTask{Name: name, TaskSpec: &crds.EmbeddedTask{TaskSpec: *steps("sleep=500ms", "fetch", name)}})
@@ -92,8 +92,8 @@ func pipeline(ns string) *crds.Pipeline {
 
 func pipelineRun(ns string, n int) *crds.PipelineRun {
 	return &crds.PipelineRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "tekton.dev/v1", Kind: crds.KindPipelineRun},
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("release-%d", n)},
-		Spec:       crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "release"}},
+		APIVersion: "tekton.dev/v1", Kind: crds.KindPipelineRun,
+		Namespace: ns, Name: fmt.Sprintf("release-%d", n),
+		Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "release"}},
 	}
 }

@@ -126,7 +126,7 @@ func Choose(record *crds.ResolutionRequest, scope Scope, repository, name string
 			}
 		}
 	}
-	return Use{Job: cachespec.Job{Name: name, ReadOnly: scope.Kind == Unknown}, Scope: scope}.WithBase(base)
+	return Use{Name: name, ReadOnly: scope.Kind == Unknown, Scope: scope}.WithBase(base)
 }
 
 // WithBase returns a use that restores base, or one of its Others.

@@ -12,7 +12,7 @@ func TestRunWritesItsOwnScopeAndReadsOnlyMoreTrustedOnes(t *testing.T) {
 	record := recordWith(t, mainBranch, Scope{Project: "app", Kind: Branch, Name: "next"}, Scope{"app", PullRequest, "1 (fix)", "main"},
 		Scope{Project: "app", Kind: Branch, Name: "refs/tags/v1"}, Scope{Kind: Branch, Name: "pr-7"})
 	from := func(project string, kind origin.Kind, name, target, untrusted string) origin.Origin {
-		return origin.Origin{Source: origin.Source{Project: project, Kind: kind, Name: name, Target: target}, Untrusted: untrusted}
+		return origin.Origin{Project: project, Kind: kind, Name: name, Target: target, Untrusted: untrusted}
 	}
 	for want, o := range map[string]origin.Origin{
 		"pull request 1 (fix) of app < pull request 1 (fix) of app":  from("app", PullRequest, "1 (fix)", "main", ""),

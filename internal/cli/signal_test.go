@@ -59,7 +59,7 @@ func createPods(ctx context.Context, group *errgroup.Group, s *manager.Scope) fu
 	s.AddInformer(informer, s.InformerHooks(crds.ResourceTaskRuns))
 	informer.EveryReplicaHandlers = append(informer.EveryReplicaHandlers, handler.Enqueue(crds.ResourceTaskRuns, queue))
 	create := func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
-		_, err := s.API.CoreV1.Pods(key.Namespace).Create(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: key.Name}}, metav1.CreateOptions{})
+		_, err := s.API.CoreV1.Pods(key.Namespace).Create(ctx, &corev1.Pod{Name: key.Name}, metav1.CreateOptions{})
 		return reconcile.Result{}, err
 	}
 	pool := reconcile.NewPool("taskrun", queue, s.OnlyWhileLeading(create), reconcile.PoolConfig{DrainTimeout: s.Config.Drain})

@@ -105,7 +105,7 @@ func (o Origin) distrust(why string) Origin {
 }
 
 func unknown(creator Creator, why string) Origin {
-	return Origin{Source: Source{Kind: Unknown}, Creator: creator, Untrusted: why}
+	return Origin{Kind: Unknown, Creator: creator, Untrusted: why}
 }
 
 const (
@@ -144,7 +144,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	case pac.Created(run):
 		o = fromPAC(run.GetAnnotations())
 	case run.GetAnnotations()[crds.AnnotationLocalSource] != "":
-		o = Origin{Source: Source{Kind: Local}, Creator: creator}
+		o = Origin{Kind: Local, Creator: creator}
 	case writtenForPAC(run):
 		o = unknown(creator, copyOfPAC)
 	case named:
@@ -171,7 +171,7 @@ func fromBranchName(creator Creator, name string) Origin {
 	case strings.Contains(name, "$("), strings.Contains(name, "{{"):
 		return unknown(creator, crds.AnnotationCacheBranch+" has a variable; write the branch's name")
 	case pullRequestName.MatchString(name):
-		return Origin{Source: Source{Kind: PullRequest, Name: name}, Creator: creator}
+		return Origin{Kind: PullRequest, Name: name, Creator: creator}
 	default:
 		return Origin{Source: fromRef(name), Creator: creator}
 	}

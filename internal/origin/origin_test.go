@@ -14,7 +14,7 @@ import (
 type values = map[string]string
 
 func runWith(labels, annotations values) *crds.PipelineRun {
-	return &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Name: "ci", Labels: labels, Annotations: annotations}}
+	return &crds.PipelineRun{Name: "ci", Labels: labels, Annotations: annotations}
 }
 
 func branch(name string) values { return values{crds.AnnotationCacheBranch: name} }
@@ -141,6 +141,6 @@ func TestOnlyACopyOfATriggeredRunIsAUsers(t *testing.T) {
 	byDashboard.Labels[crds.LabelDashboardRerunOf] = original.Name
 	byHand.Annotations[crds.AnnotationRerunOf] = original.Name
 	for _, copied := range []*crds.PipelineRun{byMillrace, byDashboard, byHand} {
-		require.Equal(t, Of(copied, nil), Origin{Source: Source{Kind: Branch, Name: "main"}, Creator: User})
+		require.Equal(t, Of(copied, nil), Origin{Kind: Branch, Name: "main", Creator: User})
 	}
 }

@@ -30,7 +30,7 @@ func (e event) run(provider string, written map[string]string) *crds.PipelineRun
 	if e.number != "" {
 		annotations[pac.PullRequest] = e.number
 	}
-	return &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{pac.Repository: "app"}, Annotations: annotations}}
+	return &crds.PipelineRun{Labels: map[string]string{pac.Repository: "app"}, Annotations: annotations}
 }
 
 type eventCase struct {

@@ -37,7 +37,7 @@ func Decide(run metav1.Object, status, definition, defaults map[string]string) O
 		}
 		return o
 	}
-	unnamed := Origin{Source: Source{Kind: Unnamed}}
+	unnamed := Origin{Kind: Unnamed}
 	if branch, ok := defaults[crds.AnnotationCacheBranch]; ok {
 		if unnamed = fromBranchName(User, branch); unnamed.Untrusted != "" {
 			unnamed.Untrusted = "the namespace's default names no branch; " + setBranch

@@ -95,7 +95,9 @@ func fakeHub() http.Handler {
 		_, _ = io.WriteString(w, `{"available_versions": [{"version": "0.9.0"}, {"version": "0.10.0"}]}`)
 	})
 	mux.HandleFunc(path+"/0.10.0", func(w http.ResponseWriter, _ *http.Request) {
-		_ = json.NewEncoder(w).Encode(map[string]map[string]string{"data": {"manifestRaw": task}})
+		if err := json.NewEncoder(w).Encode(map[string]map[string]string{"data": {"manifestRaw": task}}); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
 	})
 	return mux
 }

@@ -124,7 +124,7 @@ func tokenRevoked(s *testEnv) {
 func (s *testEnv) useRevocableToken() (revoke func()) {
 	s.t.Helper()
 	secrets := s.cluster.CoreV1().Secrets(s.ns)
-	secret, err := secrets.Create(s.ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "token"}}, metav1.CreateOptions{})
+	secret, err := secrets.Create(s.ctx, &corev1.Secret{Name: "token"}, metav1.CreateOptions{})
 	s.must(err)
 	s.writeToken(s.replica, &authenticationv1.BoundObjectReference{Kind: "Secret", APIVersion: "v1", Name: secret.Name, UID: secret.UID})
 	return func() { s.must(secrets.Delete(s.ctx, secret.Name, metav1.DeleteOptions{})) }

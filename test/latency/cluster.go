@@ -58,8 +58,8 @@ func (c *cluster) addGitLogin(ctx context.Context) error {
 		return nil
 	}
 	secret := corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: gitLogin, Annotations: map[string]string{"tekton.dev/git-0": "https://git.example"}},
-		Type:       corev1.SecretTypeBasicAuth, StringData: map[string]string{"username": "ci-builder", "password": rand.Text()},
+		Name: gitLogin, Annotations: map[string]string{"tekton.dev/git-0": "https://git.example"},
+		Type: corev1.SecretTypeBasicAuth, StringData: map[string]string{"username": "ci-builder", "password": rand.Text()},
 	}
 	if _, err := c.CoreV1().Secrets(c.namespace).Create(ctx, &secret, metav1.CreateOptions{}); err != nil {
 		return err

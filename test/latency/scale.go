@@ -130,7 +130,7 @@ func (c *cluster) addCompletedBuilds(ctx context.Context, count int) error {
 			return err
 		}
 	}
-	node := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: completedNode}, Spec: corev1.NodeSpec{Unschedulable: true}}
+	node := corev1.Node{Name: completedNode, Spec: corev1.NodeSpec{Unschedulable: true}}
 	if _, err := c.CoreV1().Nodes().Create(ctx, &node, metav1.CreateOptions{}); err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func awaitIdle(ctx context.Context, read func() (testcluster.Usage, error)) (tes
 
 // startKwok replaces the real node with a simulated one.
 func (c *cluster) startKwok(ctx context.Context) (stop func(), err error) {
-	node := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "kwok", Labels: map[string]string{"type": "kwok", corev1.LabelHostname: "kwok"}}}
+	node := corev1.Node{Name: "kwok", Labels: map[string]string{"type": "kwok", corev1.LabelHostname: "kwok"}}
 	if _, err := c.CoreV1().Nodes().Create(ctx, &node, metav1.CreateOptions{}); err != nil {
 		return nil, err
 	}

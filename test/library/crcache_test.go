@@ -30,8 +30,8 @@ func TestDocumentedManagerLabelsFailedPodsFromTheByteCache(t *testing.T) {
 	pods := corev1client.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Dial: c.server.Connect("user").Dial}).Pods("default")
 	for _, name := range []string{"early", "late", "pending"} {
 		_, err := pods.Create(t.Context(), &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "main"}}},
+			Namespace: "default", Name: name,
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "main"}}},
 		}, metav1.CreateOptions{})
 		require.NoError(t, err)
 	}

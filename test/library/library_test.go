@@ -87,7 +87,7 @@ func (i informer) run(t *testing.T) (out outcome) {
 
 func createPod(t *testing.T, server *testserver.Server, name string, annotations map[string]string) {
 	t.Helper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Annotations: annotations}}
+	pod := &corev1.Pod{Namespace: "default", Name: name, Annotations: annotations}
 	pod.Spec.Containers = []corev1.Container{{Name: "main", Image: "busybox"}}
 	pod.Spec.NodeSelector, pod.Spec.Hostname = annotations, annotations[annotation]
 	if _, err := server.Actor("user").Create("pods", pod); err != nil {

@@ -71,8 +71,8 @@ func (c *mirrorCluster) testReplicas(t *testing.T, binaries string) {
 	lease := types.NamespacedName{Namespace: "default", Name: "mirror"}
 	setHolder := func(holder string) {
 		c.server.Put("leases", &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(3600))},
+			Namespace: lease.Namespace, Name: lease.Name,
+			Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(3600))},
 		})
 	}
 	setHolder("another replica")
@@ -188,9 +188,8 @@ func (c *mirrorCluster) testLifecycle(t *testing.T) {
 		}
 	}
 	const mirrored = "finalizers [example.com/other example.com/mirror]; owned token "
-	must(user.Create("configmaps", &corev1.ConfigMap{Data: map[string]string{"token": "one"}, ObjectMeta: metav1.ObjectMeta{
-		Namespace: key.Namespace, Name: key.Name, Finalizers: []string{"example.com/other"}, Annotations: map[string]string{"example.com/mirror": ""},
-	}}))
+	must(user.Create("configmaps", &corev1.ConfigMap{Data: map[string]string{"token": "one"},
+		Namespace: key.Namespace, Name: key.Name, Finalizers: []string{"example.com/other"}, Annotations: map[string]string{"example.com/mirror": ""}}))
 	expect(mirrored+"one", "patch configmaps", "create secrets")
 	// Update the ConfigMap before the new Secret reaches the controller's cache. The controller must not try to create the Secret again.
 	must(user.Patch("configmaps", "", key, `{"data":{"token":"two"}}`))

@@ -64,8 +64,8 @@ func (*faqCluster) Event(apiserver.Event) apiserver.EventVerdict { return apiser
 
 func faqPod(namespace, name string) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"app": name}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "busybox"}}},
+		Namespace: namespace, Name: name, Labels: map[string]string{"app": name},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "busybox"}}},
 	}
 }
 

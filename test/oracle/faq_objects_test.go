@@ -57,7 +57,7 @@ func TestFAQCachedListIsUnsorted(t *testing.T) {
 func TestFAQKeyFunctions(t *testing.T) {
 	tombstone := cache.DeletedFinalStateUnknown{Key: "default/a"}
 	keys := func(keyFunc cache.KeyFunc) (all []string) {
-		for _, object := range []any{faqPod("default", "a"), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}}, tombstone} {
+		for _, object := range []any{faqPod("default", "a"), &corev1.Node{Name: "n"}, tombstone} {
 			key, _ := keyFunc(object)
 			all = append(all, key)
 		}

@@ -82,7 +82,7 @@ func someContainer(name string, some func(func())) corev1.Container {
 		c.Resources.Limits = corev1.ResourceList{"cpu": apiresource.MustParse("1500m"), "memory": apiresource.MustParse("1Gi")}
 	})
 	some(func() {
-		c.LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromString("http")}}}
+		c.LivenessProbe = &corev1.Probe{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromString("http")}}
 	})
 	some(func() { c.SecurityContext = &corev1.SecurityContext{Privileged: new(bool)} })
 	return c

@@ -34,7 +34,7 @@ func review(handler http.Handler, path string, object *unstructured.Unstructured
 		return err
 	}
 	body, err := json.Marshal(admissionv1.AdmissionReview{
-		TypeMeta: metav1.TypeMeta{APIVersion: admissionv1.SchemeGroupVersion.String(), Kind: "AdmissionReview"},
+		APIVersion: admissionv1.SchemeGroupVersion.String(), Kind: "AdmissionReview",
 		Request: &admissionv1.AdmissionRequest{
 			Kind: metav1.GroupVersionKind(object.GroupVersionKind()), Namespace: object.GetNamespace(), Name: object.GetName(),
 			Operation: admissionv1.Create, Object: runtime.RawExtension{Raw: raw},

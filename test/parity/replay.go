@@ -142,10 +142,10 @@ func (r *replay) start(t *testing.T, controller func(context.Context, *rest.Conf
 	kubelets = kubelet.New(kubelet.Config{Server: r.server, Agenda: agenda, Seed: 1, Recorded: r.step})
 	admin := r.server.Actor("admin")
 	for _, name := range []string{testcluster.SystemNamespace, replayNamespace} {
-		_, err := admin.Create("namespaces", &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		_, err := admin.Create("namespaces", &corev1.Namespace{Name: name})
 		check(t, err)
 	}
-	_, err := admin.Create("serviceaccounts", &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: replayNamespace, Name: "default"}})
+	_, err := admin.Create("serviceaccounts", &corev1.ServiceAccount{Namespace: replayNamespace, Name: "default"})
 	check(t, err)
 
 	serving, stopCluster := context.WithCancel(t.Context())

@@ -101,8 +101,8 @@ func (p *pausedInput) pause(t *testing.T) {
 	t.Helper()
 	quotas := p.client.CoreV1().ResourceQuotas(p.namespace)
 	_, err := quotas.Create(t.Context(), &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Name: pauseQuota},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/taskruns.tekton.dev": resource.MustParse(strconv.Itoa(p.taskRuns / 2))}},
+		Name: pauseQuota,
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/taskruns.tekton.dev": resource.MustParse(strconv.Itoa(p.taskRuns / 2))}},
 	}, metav1.CreateOptions{})
 	check(t, err)
 	check(t, wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, *timeout, true, func(ctx context.Context) (bool, error) {

@@ -32,7 +32,7 @@ func (s benchEnv) barePods(ctx context.Context, n int) (benchmark.Sample, error)
 	}
 	start := time.Now()
 	err = inParallel(ctx, n, func(ctx context.Context, i int) error {
-		body, err := encodePod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("pod-", i)}, Spec: spec})
+		body, err := encodePod(&corev1.Pod{Name: fmt.Sprint("pod-", i), Spec: spec})
 		if err != nil {
 			return err
 		}

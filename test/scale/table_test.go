@@ -46,7 +46,7 @@ func TestSmallBatchTakesTurnsWithBarePodsAndTheBaseline(t *testing.T) {
 		{"floor", "old", "5×[floor]"},
 	} {
 		var got []string
-		for _, w := range (benchEnv{Options: benchmark.Options{Only: regexp.MustCompile(test.only), Rounds: 5}, baseline: test.baseline}).selectedWorkloads() {
+		for _, w := range (benchEnv{Only: regexp.MustCompile(test.only), Rounds: 5, baseline: test.baseline}).selectedWorkloads() {
 			var sides []string
 			for _, side := range w.Sides {
 				sides = append(sides, side.Name)

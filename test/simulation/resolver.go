@@ -44,9 +44,9 @@ func hasParamValue(request *crds.ResolutionRequest, value string) bool {
 func definitionOf(m manifest, ns, name string, annotations map[string]string) any {
 	meta := metav1.ObjectMeta{Namespace: ns, Name: name, Annotations: annotations}
 	if m.task != nil {
-		return &crds.Task{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTask}, ObjectMeta: meta, Spec: *m.task.TaskSpec}
+		return &crds.Task{APIVersion: crds.APIVersion, Kind: crds.KindTask, ObjectMeta: meta, Spec: *m.task.TaskSpec}
 	}
-	return &crds.Pipeline{TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline}, ObjectMeta: meta, Spec: *m.spec()}
+	return &crds.Pipeline{APIVersion: crds.APIVersion, Kind: crds.KindPipeline, ObjectMeta: meta, Spec: *m.spec()}
 }
 
 // resolvedAs returns a status patch that only sets the data of a ResolutionRequest.

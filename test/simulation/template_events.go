@@ -119,9 +119,9 @@ func pullRequestEvent(t *team, d dice, commit string) event {
 	pull := dice{d.seed, t.ns + " " + project + " #" + number}
 	owner, branch, _ := strings.Cut(pick(pull, "head", "team/feature", "fork/feature", "fork/main", "fork/main"), "/")
 	target := pick(pull, "target", mainBranch, mainBranch, mainBranch, "release")
-	e := event{what: fmt.Sprintf("a pull request from %s/%s", owner, branch), origin: origin{project, fromPullRequest, number, target}}
-	e.metadata = pushed(project, target, commit).with(pacEventType, "pull_request").with(pac.PullRequest, number).
-		with(pac.SourceBranch, branch).with(pac.SourceURL, "https://git.example.com/"+owner+"/"+project)
+	e := event{what: fmt.Sprintf("a pull request from %s/%s", owner, branch), origin: origin{project, fromPullRequest, number, target},
+		metadata: pushed(project, target, commit).with(pacEventType, "pull_request").with(pac.PullRequest, number).
+			with(pac.SourceBranch, branch).with(pac.SourceURL, "https://git.example.com/"+owner+"/"+project)}
 	switch d.below(10, "own YAML") { // the author can add annotations to the run
 	case 0:
 		e.metadata = e.with(crds.AnnotationCacheBranch, mainBranch)
@@ -146,8 +146,8 @@ func mergeEvent(t *team, d dice, commit string) event {
 
 func pushEvent(_ *team, d dice, commit string) event {
 	project, branch := drawProject(d), pick(d, "branch", mainBranch, mainBranch, mainBranch, "release", "feature")
-	e := event{what: "a push", origin: origin{project: project, kind: fromBranch, name: branch}}
-	e.metadata = pushedBranch(d, project, branch, commit)
+	e := event{what: "a push", origin: origin{project: project, kind: fromBranch, name: branch},
+		metadata: pushedBranch(d, project, branch, commit)}
 	if d.happens(0.1, "lowers its trust") {
 		e.origin, e.metadata = origin{project: project, kind: fromUnknown}, e.with(crds.AnnotationCacheBranch, "")
 	}

@@ -122,7 +122,7 @@ func drawSetup(d dice) setup {
 }
 
 func configMapVolume(name string) corev1.VolumeSource {
-	return corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: name}}}
+	return corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{Name: name}}
 }
 
 // isLikeTheGuide reports whether a retest must reuse the clone, as in docs/guides/pull-requests.md.

@@ -84,7 +84,7 @@ func (w *World) client(of schema.GroupVersion) (rest.Interface, error) {
 	}
 	return rest.RESTClientFor(&rest.Config{
 		Host: "http://apiserver", Transport: w.http, APIPath: path, QPS: -1,
-		ContentConfig: rest.ContentConfig{GroupVersion: &of, NegotiatedSerializer: serializer.WithoutConversionCodecFactory{CodecFactory: scheme.Codecs}},
+		GroupVersion: &of, NegotiatedSerializer: serializer.WithoutConversionCodecFactory{CodecFactory: scheme.Codecs},
 	})
 }
 

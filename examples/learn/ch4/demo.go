@@ -36,7 +36,7 @@ func Demo(ctx context.Context, out io.Writer) {
 // The program returns the function that the handler calls with each key.
 func scenario(ctx context.Context, l *lab.Lab, patience time.Duration, program func(reconcile func(string) error) func(string)) {
 	configMaps := l.Client.ConfigMaps(lab.Namespace)
-	_, err := configMaps.Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "web"}}, metav1.CreateOptions{})
+	_, err := configMaps.Create(ctx, &corev1.ConfigMap{Name: "web"}, metav1.CreateOptions{})
 	lab.Check(err)
 
 	var pods *ch3.Informer

@@ -29,7 +29,7 @@ func Demo(ctx context.Context, out io.Writer) {
 
 func scenario(ctx context.Context, l *lab.Lab, add func(string), work func(func(string) error)) {
 	reconcile := func(key string) error {
-		child := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: key}}
+		child := &corev1.ConfigMap{Name: key}
 		if _, err := l.Client.ConfigMaps(lab.Namespace).Create(ctx, child, metav1.CreateOptions{}); err != nil {
 			l.Printf("reconcile: %s", apierrors.ReasonForError(err))
 			return err

@@ -49,7 +49,7 @@ func slowList(ctx context.Context, l *lab.Lab, patience time.Duration, c Control
 	}
 	l.Create("web")
 	owner := metav1.NewControllerRef(l.Pod("web"), corev1.SchemeGroupVersion.WithKind("Pod"))
-	child := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "pod-", OwnerReferences: []metav1.OwnerReference{*owner}}}
+	child := &corev1.ConfigMap{GenerateName: "pod-", OwnerReferences: []metav1.OwnerReference{*owner}}
 	_, err := l.Client.ConfigMaps(lab.Namespace).Create(ctx, child, metav1.CreateOptions{})
 	lab.Check(err)
 	l.Printf("children: %d", len(l.ConfigMaps()))

@@ -98,7 +98,7 @@ func (c *Controller) syncChild(ctx context.Context, pod *corev1.Pod) (err error)
 	child, cached := c.children.Get(name).(*corev1.ConfigMap)
 	if !cached {
 		owners := []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID, Controller: new(true)}}
-		child = &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: owners}, Data: map[string]string{"image": image}}
+		child = &corev1.ConfigMap{Name: name, OwnerReferences: owners, Data: map[string]string{"image": image}}
 		if _, err = api.Create(ctx, child, metav1.CreateOptions{}); !apierrors.IsAlreadyExists(err) {
 			return err
 		}

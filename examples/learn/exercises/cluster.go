@@ -87,7 +87,7 @@ func (c *clusterCheck) runSteps(ctx context.Context) error {
 		return err
 	}
 	template := func(text string) *corev1.ConfigMap {
-		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: c.name}, Data: map[string]string{"text": text}}
+		return &corev1.ConfigMap{Name: c.name, Data: map[string]string{"text": text}}
 	}
 	for _, step := range []struct {
 		title string
@@ -250,7 +250,7 @@ func (c *clusterCheck) cleanUp(ctx context.Context) error {
 func gatedPod(name, image string) *corev1.Pod {
 	small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{"learn.millrace.dev/badge": name}},
+		Name: name, Annotations: map[string]string{"learn.millrace.dev/badge": name},
 		Spec: corev1.PodSpec{
 			SchedulingGates: []corev1.PodSchedulingGate{{Name: "learn.millrace.dev/never"}},
 			Containers: []corev1.Container{{

@@ -149,8 +149,8 @@ func (l *Lab) wait(limit time.Duration, condition func() bool) bool {
 func (l *Lab) Create(name string) {
 	l.Printf("user: creates %s", name)
 	_, err := l.Client.Pods(Namespace).Create(context.Background(), &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: name},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "v1"}}},
+		Namespace: Namespace, Name: name,
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "v1"}}},
 	}, metav1.CreateOptions{})
 	Check(err)
 }

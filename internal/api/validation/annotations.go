@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	ociname "github.com/google/go-containerregistry/pkg/name"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -19,7 +20,7 @@ const maxConcurrencyGroupBytes = 1024
 // Annotations returns the errors for which Millrace cannot use the annotations of a stored object of the given kind.
 // It leaves out what only a new object is rejected for, such as an unknown key.
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
-	r := &validationReport{Options: Options{Stored: true}}
+	r := &validationReport{Stored: true}
 	r.validateAnnotations(kind, annotations, nil)
 	return r.errs
 }
@@ -149,7 +150,7 @@ func (r *validationReport) validateRerunUnchanged(updated, old *crds.PipelineRun
 }
 
 // maxNameLength limits object names, because they are used as label values.
-const maxNameLength = validation.LabelValueMaxLength
+const maxNameLength = content.LabelValueMaxLength
 
 // validateMetadata checks the labels and the name's length. The API server truncates generated names to fit.
 func (r *validationReport) validateMetadata(meta *metav1.ObjectMeta) {

@@ -100,7 +100,7 @@ func checkedKeys(metadata map[string]string) (keys []string) {
 
 // UnknownKeys describes the labels and annotations that have no effect because Millrace does not know their keys.
 func UnknownKeys(object metav1.Object) []string {
-	r := &validationReport{Options: Options{IgnoreInvalidAnnotations: true}}
+	r := &validationReport{IgnoreInvalidAnnotations: true}
 	r.validateLabels(object.GetLabels(), nil)
 	r.validateAnnotations("", object.GetAnnotations(), nil)
 	return r.warnings

@@ -13,7 +13,7 @@ import (
 
 func runWith(labels, annotations map[string]string) *crds.PipelineRun {
 	return &crds.PipelineRun{
-		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}},
+		Labels: labels, Annotations: annotations, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}},
 	}
 }
 
@@ -67,7 +67,7 @@ func TestKeyThatMayBeForAnotherToolGetsAtMostAWarning(t *testing.T) {
 
 func TestKnownKeyInTheWrongPlaceIsRejected(t *testing.T) {
 	masked := map[string]string{crds.AnnotationMaskSecrets: "true"}
-	action := &crds.StepAction{ObjectMeta: metav1.ObjectMeta{Annotations: masked}, Spec: crds.StepActionSpec{Image: "i"}}
+	action := &crds.StepAction{Annotations: masked, Spec: crds.StepActionSpec{Image: "i"}}
 	for want, got := range map[string]string{
 		"Forbidden: unknown label: move it to metadata.annotations": fmt.Sprint(validation.PipelineRun(runWith(masked, nil), validation.Options{})),
 		"Forbidden: has no effect on a StepAction":                  fmt.Sprint(validation.StepAction(action, validation.Options{})),

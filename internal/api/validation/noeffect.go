@@ -14,7 +14,7 @@ import (
 // Each message has the form "FIELD: PROBLEM: FIX". pipeline is the resolved spec, or nil for a TaskRun.
 // [UnknownKeys] and [Annotations] report unknown keys and invalid values.
 func NoEffect(run metav1.Object, pipeline *crds.PipelineSpec) []string {
-	r, annotations := &validationReport{Options: Options{Stored: true}}, run.GetAnnotations()
+	r, annotations := &validationReport{Stored: true}, run.GetAnnotations()
 	r.warnIfNoGroup(annotations)
 	// A child inherits most annotations from its parent, which means them only for the tasks that they suit.
 	if slices.ContainsFunc(run.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return strings.HasPrefix(o.APIVersion, crds.Group+"/") }) {

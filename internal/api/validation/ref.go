@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
@@ -40,7 +40,7 @@ func (r *validationReport) validateRefName(name string, fldPath *field.Path) {
 	switch {
 	case urlPattern.MatchString(name):
 		r.addInvalidf(fldPath, name, "a URL requires a resolver: set resolver and pass the location in its params")
-	case len(validation.IsQualifiedName(name)) > 0:
-		r.addInvalidf(fldPath, name, "invalid object name: %s", strings.Join(validation.IsQualifiedName(name), "; "))
+	case len(content.IsLabelKey(name)) > 0:
+		r.addInvalidf(fldPath, name, "invalid object name: %s", strings.Join(content.IsLabelKey(name), "; "))
 	}
 }

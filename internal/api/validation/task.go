@@ -30,7 +30,7 @@ func ResolvedTask(spec *crds.TaskSpec, fldPath *field.Path, o Options) field.Err
 // TaskVariables returns an error for each variable in a task that is invalid for these param
 // values.
 func TaskVariables(spec *crds.TaskSpec, values map[string]crds.ParamValue, fldPath *field.Path) field.ErrorList {
-	r := &validationReport{Options: Options{Strict: true, Artifacts: true}} // enable-artifacts is enforced later, during substitution
+	r := &validationReport{Strict: true, Artifacts: true} // enable-artifacts is enforced later, during substitution
 	s := taskScope(spec)
 	s.alwaysValidRefs = map[string]bool{}
 	for name, value := range values {
@@ -46,7 +46,7 @@ func TaskVariables(spec *crds.TaskSpec, values map[string]crds.ParamValue, fldPa
 
 // TooMany returns an error if a task exceeds MaxContainers. Call it before any per-step work.
 func TooMany(spec *crds.TaskSpec, fldPath *field.Path) field.ErrorList {
-	r := &validationReport{Options: Options{Strict: true}}
+	r := &validationReport{Strict: true}
 	r.validateContainerCount(spec, fldPath.Child("steps"))
 	return r.errs
 }

@@ -122,8 +122,7 @@ func copierFor(t reflect.Type) *copier {
 
 // specialCopiers returns copiers for the types that reflection cannot copy, and for the most common map types, where reflection is slow.
 func specialCopiers() map[reflect.Type]*copier {
-	all := map[reflect.Type]*copier{reflect.TypeFor[time.Time](): {flat: true}}
-	addSpecial(all, resource.Quantity.DeepCopy)
+	all := map[reflect.Type]*copier{reflect.TypeFor[time.Time](): {flat: true}, reflect.TypeFor[resource.Quantity](): {flat: true}}
 	addSpecial(all, corev1.ResourceList.DeepCopy)
 	addSpecial(all, func(e runtime.RawExtension) runtime.RawExtension { return *e.DeepCopy() })
 	addSpecial(all, cloneJSONObject)

@@ -37,7 +37,7 @@ func TestWaitRetriesAnOutageForFiveMinutes(t *testing.T) {
 			})
 			start, api := time.Now(), typedcorev1.NewForConfigOrDie(server.Config())
 			client := &Client{API: api.RESTClient(), Namespace: "ci"}
-			run, err := client.AwaitRun(t.Context(), &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Name: "run"}})
+			run, err := client.AwaitRun(t.Context(), &crds.TaskRun{Name: "run"})
 			if succeeded := err == nil && run.Succeeded().Status == "True"; succeeded != c.succeeds || time.Since(start) != c.waited {
 				t.Errorf("%+v: got %v, %v after %s", c, run, err, time.Since(start))
 			}

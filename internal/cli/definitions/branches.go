@@ -94,7 +94,7 @@ func reachesGuard(in *lint.Inputs, placeholder string) bool {
 	for _, o := range in.Objects {
 		runspec.EachObject(runspec.Tree(o.Typed), "", func(at string, fields map[string]any) {
 			text := func() string {
-				raw, _ := json.Marshal(fields) // the value was decoded from JSON
+				raw, _ := json.Marshal(fields) //nolint:errchkjson // the value was decoded from JSON
 				return string(raw)
 			}
 			switch name, _ := fields["name"].(string); path.Ext(at) {

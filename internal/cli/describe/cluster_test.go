@@ -45,7 +45,7 @@ func newCluster(tb testing.TB) *fakeCluster {
 	})
 	c.Handle("/log$", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, c.log) })
 	c.Handle("/events$", func(w http.ResponseWriter, _ *http.Request) {
-		testserver.WriteJSON(w, corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: c.events})
+		testserver.WriteJSON(w, corev1.EventList{APIVersion: "v1", Kind: "EventList", Items: c.events})
 	})
 	return c
 }
@@ -109,7 +109,7 @@ type pipelineFixture struct {
 
 // pipelineRun adds a running PipelineRun that was created and started at second 0.
 func (c *fakeCluster) pipelineRun(name, spec string) pipelineFixture {
-	pr := &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(0)}}
+	pr := &crds.PipelineRun{Namespace: "ci", Name: name, UID: types.UID("uid-" + name), CreationTimestamp: at(0)}
 	require.NoError(c.t, yaml.UnmarshalStrict([]byte(spec), &pr.Status.PipelineSpec))
 	pr.Status.StartTime, pr.Status.Conditions = new(at(0)), condition("Unknown", "Running", "")
 	c.objects["pipelineruns"] = append(c.objects["pipelineruns"], pr)
@@ -170,9 +170,7 @@ func (f *taskFixture) reports(status corev1.ConditionStatus, reason, message str
 func (f *taskFixture) scheduled(second int) *taskFixture {
 	f.Status.PodName = fmt.Sprint(f.Name, "-pod", len(f.Status.RetriesStatus))
 	f.pod = &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: f.Status.PodName, CreationTimestamp: at(second), Labels: labels.Merge(f.Labels, labels.Set{crds.LabelTaskRun: f.Name}),
-		},
+		Name: f.Status.PodName, CreationTimestamp: at(second), Labels: labels.Merge(f.Labels, labels.Set{crds.LabelTaskRun: f.Name}),
 		Spec:   corev1.PodSpec{NodeName: "node"},
 		Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "True", LastTransitionTime: at(second)}}},
 	}

@@ -46,8 +46,8 @@ var scenarios = map[string]func(c *fakeCluster){
 		p.task("compile", 0).scheduled(1).running(5)
 		pod := p.task("huge", 0).scheduled(0).pod
 		pod.Spec.NodeName, pod.Status.Conditions[0].Message = "", "0/3 nodes are available: 3 Insufficient cpu."
-		p.task("pull", 0).scheduled(2).Status.Steps = []crds.StepState{{Name: "main", ContainerState: crds.ContainerState{
-			Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: `Back-off pulling image "golang:9"`}}}}
+		p.task("pull", 0).scheduled(2).Status.Steps = []crds.StepState{{Name: "main",
+			Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: `Back-off pulling image "golang:9"`}}}
 		p.task("sidecar", 0).scheduled(0).running(4).pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "sidecar-db"}}
 		p.task("quota", 0).reports("Unknown", "ExceededResourceQuota", "exceeded quota: compute")
 		p.task("flaky", 0).scheduled(0).ran(4, 40, 75).toBeRetried(`"step-main" exited with code 75; retry 1 of 2 starts at 2026-03-02T09:02:40Z`)
@@ -250,7 +250,7 @@ func TestFailureSummaryNamesTheFailedSidecarOrInitContainer(t *testing.T) {
 	p := c.pipelineRun("run", `{tasks: [{name: a}, {name: b}]}`)
 	exit := &corev1.ContainerStateTerminated{ExitCode: 1}
 	a := p.task("a", 0).scheduled(0).ran(1, 2, 1).reports("False", "SidecarFailed", "")
-	a.Status.Sidecars = []crds.SidecarState{{Container: "sidecar-db", ContainerState: crds.ContainerState{Terminated: exit}}}
+	a.Status.Sidecars = []crds.SidecarState{{Container: "sidecar-db", Terminated: exit}}
 	b := p.task("b", 5).scheduled(5).reports("False", "InitContainerFailed", "")
 	b.Status.CompletionTime = new(at(6))
 	b.pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: "ok"}, {Name: "prepare", State: corev1.ContainerState{Terminated: exit}}}

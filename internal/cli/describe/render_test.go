@@ -57,7 +57,7 @@ func TestQueuedTaskIsNotShownAsStarted(t *testing.T) {
 func TestLiveHeadingOfARunThatTheCommandWillStart(t *testing.T) {
 	for uploading, want := range map[string]string{"true": "PipelineRun ci/run  ○ uploading files for 3s", "": "PipelineRun ci/run  ○ queued for 3s"} {
 		run := &crds.PipelineRun{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", CreationTimestamp: at(0), Labels: map[string]string{crds.LabelUploading: uploading}},
+			Namespace: "ci", Name: "run", CreationTimestamp: at(0), Labels: map[string]string{crds.LabelUploading: uploading},
 		}
 		run.Spec.Status = crds.PipelineRunSpecStatusPending
 		table := NewLive(nil, run) // sends no request

@@ -97,7 +97,7 @@ func childNodes(t *Task) []node {
 		}
 	}
 	if len(hidden) > 0 {
-		nodes = append(nodes, node{row: row{name: fmt.Sprintf("%d more", len(hidden)), detail: countStates(hidden)}})
+		nodes = append(nodes, node{name: fmt.Sprintf("%d more", len(hidden)), detail: countStates(hidden)})
 	}
 	if t.NotStarted > 0 {
 		r := row{name: fmt.Sprintf("%d not started", t.NotStarted), detail: plain(t.Detail)}

@@ -24,8 +24,8 @@ func TestFailedStepIsShownAsIgnoredOnlyWithOnErrorContinue(t *testing.T) {
 		{"Error", "Error", 1},
 		{"Skipped", "Error", 1},
 	} {
-		step := crds.StepState{TerminationReason: s.termination}
-		step.Terminated = &corev1.ContainerStateTerminated{Reason: s.container, ExitCode: s.code}
+		step := crds.StepState{TerminationReason: s.termination,
+			Terminated: &corev1.ContainerStateTerminated{Reason: s.container, ExitCode: s.code}}
 		attempt.Steps = append(attempt.Steps, step)
 	}
 	var got []State

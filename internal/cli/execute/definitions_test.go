@@ -152,7 +152,7 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 		must(t, err)
 		tree, err := worktree.ParseWorkingTree(".")
 		p, err := plan.New(plan.Input{
-			Arguments: plan.Arguments{Skip: []string{"slow"}}, Definitions: set,
+			Skip: []string{"slow"}, Definitions: set,
 			WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())},
 		})
 		must(t, err)

@@ -48,9 +48,9 @@ func (e *execution) admittedByMillrace(ctx context.Context) bool {
 		return e.run.GetAnnotations()[crds.AnnotationChainsSigned] != ""
 	}
 	probe := &crds.TaskRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun},
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "probe-", Annotations: map[string]string{crds.AnnotationDebug: "true"}},
-		Spec:       crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "probe"}},
+		APIVersion: crds.APIVersion, Kind: crds.KindTaskRun,
+		GenerateName: "probe-", Annotations: map[string]string{crds.AnnotationDebug: "true"},
+		Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "probe"}},
 	}
 	crds.PreventSigning(probe.Annotations)
 	admitted, err := e.client.DryRun(ctx, probe)

@@ -121,7 +121,7 @@ func (n *namespace) create(args ...string) *localRun {
 func (n *namespace) createFor(p *plan.Plan) *localRun {
 	n.t.Helper()
 	r := &localRun{}
-	r.execution = newExecution(n.client(), p, Options{Streams: command.Streams{Err: &r.printed}})
+	r.execution = newExecution(n.client(), p, Options{Err: &r.printed})
 	must(n.t, r.create(n.t.Context()))
 	r.run, _ = r.execution.run.(*crds.PipelineRun)
 	r.printed.Reset()

@@ -60,7 +60,7 @@ func newFakeExecution(t *testing.T, p *plan.Plan) (*execution, *fakeCluster) {
 	t.Helper()
 	f := &fakeCluster{run: "{}", volumes: t.TempDir(), helperStatus: `{"podName":"p","steps":[{"container":"step-copy","running":{}}]}`}
 	client := typedcorev1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: f, QPS: -1})
-	return newExecution(&cluster.Client{API: client.RESTClient(), Namespace: "ci", Exec: f.exec}, p, Options{Streams: command.Streams{Err: &f.stderr}}), f
+	return newExecution(&cluster.Client{API: client.RESTClient(), Namespace: "ci", Exec: f.exec}, p, Options{Err: &f.stderr}), f
 }
 
 // newPlan returns a plan that uploads dir, if it is a directory, to the workspace "source".

@@ -36,7 +36,7 @@ func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
 	must(t, err)
 	tree, err := worktree.ParseWorkingTree(".")
 	p, err := plan.New(plan.Input{
-		Arguments: plan.Arguments{Caches: []string{"app/build"}}, Definitions: set,
+		Caches: []string{"app/build"}, Definitions: set,
 		WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())},
 	})
 	must(t, err)

@@ -94,12 +94,12 @@ func userRunner(workTree string) *runner { return &runner{Client: git.In(workTre
 // isolatedRunner returns a runner for a generated gitDir. It borrows c's objects, but not the user's configuration, so it knows no
 // remote, hook or filter.
 func (c *Commit) isolatedRunner(gitDir string, env ...string) *runner {
-	return &runner{Client: git.Client{Dir: c.workTree, Env: append([]string{
+	return &runner{Dir: c.workTree, Env: append([]string{
 		"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "GIT_CONFIG_NOSYSTEM=1", "GIT_ATTR_NOSYSTEM=1", "GIT_LITERAL_PATHSPECS=1", "GIT_DIR=" + gitDir,
 		"GIT_ALTERNATE_OBJECT_DIRECTORIES=" + quote(c.objectsDir) + string(os.PathListSeparator) + quote(c.newObjects),
 		"GIT_CONFIG_PARAMETERS='core.packedGitWindowSize=8m' 'core.packedGitLimit=32m' 'core.deltaBaseCacheLimit=16m' 'core.bigFileThreshold=16m' " +
 			"'fastimport.unpackLimit=0'",
-	}, env...)}}
+	}, env...)}
 }
 
 // run returns the output of a git command without its final newline.

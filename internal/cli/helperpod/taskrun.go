@@ -40,10 +40,8 @@ func New(run metav1.Object, workspaces []string, last bool) *crds.TaskRun {
 	chosen := candidates[0]
 	chosen.Step.Name, chosen.Step.Command, chosen.Step.Args = helperStep, []string{crds.PathLocalHelper}, []string{"idle"}
 	helper := &crds.TaskRun{
-		TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: run.GetNamespace(), GenerateName: run.GetName()[:min(len(run.GetName()), 45)] + "-copy-", OwnerReferences: runspec.OwnedBy(run),
-		},
+		APIVersion: crds.APIVersion, Kind: crds.KindTaskRun,
+		Namespace: run.GetNamespace(), GenerateName: run.GetName()[:min(len(run.GetName()), 45)] + "-copy-", OwnerReferences: runspec.OwnedBy(run),
 		Spec: crds.TaskRunSpec{
 			TaskSpec: &crds.TaskSpec{Steps: []crds.Step{chosen.Step}},
 			Timeout:  &metav1.Duration{Duration: Timeout}, PodTemplate: chosen.PodTemplate, ServiceAccountName: chosen.ServiceAccount,

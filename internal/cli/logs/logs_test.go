@@ -144,8 +144,8 @@ func printed(t *testing.T, s *fakeCluster, cfg Config) string {
 // withTerminated marks the given steps as terminated in the TaskRun's status.
 func withTerminated(r *crds.TaskRun, steps ...string) *crds.TaskRun {
 	for _, step := range steps {
-		state := crds.StepState{Name: step, Container: "step-" + step}
-		state.Terminated = &corev1.ContainerStateTerminated{}
+		state := crds.StepState{Name: step, Container: "step-" + step,
+			Terminated: &corev1.ContainerStateTerminated{}}
 		r.Status.Steps = append(r.Status.Steps, state)
 	}
 	return r

@@ -179,7 +179,7 @@ func parseBinding(name, text string) (crds.WorkspaceBinding, error) {
 	case kind == "pvc" && isName:
 		binding.PersistentVolumeClaim = &corev1.PersistentVolumeClaimVolumeSource{ClaimName: value}
 	case kind == "configMap" && isName:
-		binding.ConfigMap = &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: value}}
+		binding.ConfigMap = &corev1.ConfigMapVolumeSource{Name: value}
 	case kind == "secret" && isName:
 		binding.Secret = &corev1.SecretVolumeSource{SecretName: value}
 	case kind == "new-pvc":

@@ -41,11 +41,11 @@ func (e *embedder) useHub(ref *crds.TaskRef) {
 	named := InCluster(crds.KindTask, ref.Name, ref.ResolverRef).Name
 	for _, flag := range e.FromHub {
 		if name, version, _ := strings.Cut(flag, "="); name == named && name != "" {
-			*ref = crds.TaskRef{ResolverRef: crds.ResolverRef{Resolver: "hub", Params: crds.Params{
+			*ref = crds.TaskRef{Resolver: "hub", Params: crds.Params{
 				{Name: "kind", Value: crds.NewString("task")},
 				{Name: "name", Value: crds.NewString(name)},
 				{Name: "version", Value: crds.NewString(cmp.Or(version, ">= 0"))},
-			}}}
+			}}
 		}
 	}
 }

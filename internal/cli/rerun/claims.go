@@ -47,7 +47,7 @@ func (p *Preview) findClaims(ctx context.Context, client *cluster.Client, source
 				return false
 			} else if err != nil {
 				p.warnf("cannot check whether PVC %q exists: %v", name, err)
-				claim = &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: name}}
+				claim = &metav1.PartialObjectMetadata{Name: name}
 			}
 			claims[b.Name] = claim
 			return claim.DeletionTimestamp == nil

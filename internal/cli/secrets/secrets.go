@@ -34,7 +34,7 @@ func Read(flags, saved []string, getenv func(string) string) (map[string]*plan.S
 		}
 		if secrets[name] == nil {
 			generated := strings.TrimRight(name[:min(len(name), 45)], ".-") + crds.LocalSecretInfix + rand.String(10)
-			object := corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: generated}, Immutable: new(true), Data: map[string][]byte{}}
+			object := corev1.Secret{Name: generated, Immutable: new(true), Data: map[string][]byte{}}
 			secrets[name] = &plan.Secret{Secret: object, Files: map[string]string{}}
 		}
 		secret := secrets[name]

@@ -50,9 +50,8 @@ func TestOnlyUploadsThatNoRunNeedsExpire(t *testing.T) {
 		for i, entry := range entries {
 			status, option, _ := strings.Cut(entry, ",")
 			name, at := fmt.Sprint(i), metav1.NewTime(now.Add(time.Duration(i-len(entries))*10*time.Minute))
-			claim := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{
-				Name: name, CreationTimestamp: at, OwnerReferences: []metav1.OwnerReference{{UID: types.UID(name)}},
-			}}
+			claim := &metav1.PartialObjectMetadata{
+				Name: name, CreationTimestamp: at, OwnerReferences: []metav1.OwnerReference{{UID: types.UID(name)}}}
 			run := new(claimUser)
 			require.NoError(t, yaml.Unmarshal(fmt.Appendf(nil, `{metadata: {uid: %q, generateName: ci-}, status: {conditions: [{type: Succeeded, status: %q}]},
 				spec: {workspaces: [{persistentVolumeClaim: {claimName: %[1]q}}]}}`, name, status), run))

@@ -265,7 +265,7 @@ func (v *Volumes) reuseLess(ctx context.Context, run metav1.Object, cause error)
 		case !source.dirty || v.BindingsFixed: // the PVC is still empty, or Tekton's webhook would reject another one
 			continue
 		default:
-			_ = v.deleteClaim(ctx, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: old}}) // likewise
+			_ = v.deleteClaim(ctx, &metav1.PartialObjectMetadata{Name: old}) // likewise
 		}
 		source.taken, source.dirty, v.needsSweep = nil, false, true
 		if err := v.rebind(ctx, run, source, newClaimName(run)); err != nil {

@@ -80,13 +80,13 @@ func (v *Volumes) Bind(ctx context.Context, run metav1.Object, registry crds.Reg
 			continue
 		}
 		claim := &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Name: newClaimName(run), Labels: v.claimLabels(run, b.Name, template), Annotations: template.Annotations},
-			Spec:       template.Spec,
+			Name: newClaimName(run), Labels: v.claimLabels(run, b.Name, template), Annotations: template.Annotations,
+			Spec: template.Spec,
 		}
 		v.claims = append(v.claims, claim)
 		if i := slices.Index(v.plan.Uploaded(), b.Name); i >= 0 {
 			source := &v.sources[i]
-			source.reuse = reuse{claim: claim, record: record{Key: sourceKey(source), Template: digest(template)}}
+			source.reuse = reuse{claim: claim, Key: sourceKey(source), Template: digest(template)}
 			claim.Labels = labels.Merge(claim.Labels, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload]})
 			if text, err := json.Marshal(record{Pending: source.Key}); err == nil {
 				claim.Annotations = labels.Merge(claim.Annotations, labels.Set{crds.AnnotationUploadRecord: string(text)})

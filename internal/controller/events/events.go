@@ -91,7 +91,7 @@ func (r *Recorder) Event(object runtime.Object, eventType, reason, message strin
 	now := metav1.Now()
 	select {
 	case q.events <- &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: ref.Namespace, Name: util.GenerateEventName(ref.Name, now.UnixNano())},
+		Namespace: ref.Namespace, Name: util.GenerateEventName(ref.Name, now.UnixNano()),
 		InvolvedObject: *ref, Type: eventType, Reason: reason, Message: message,
 		FirstTimestamp: now, LastTimestamp: now, Count: 1,
 		Source: corev1.EventSource{Component: sourceComponent}, ReportingController: sourceComponent,

@@ -80,7 +80,7 @@ func (a *fakeAuthServer) access(body []byte) (any, error) {
 
 func guarded(t *testing.T, a *fakeAuthServer) http.Handler {
 	t.Helper()
-	c := &rest.Config{Host: "https://server", Transport: a, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json"}}
+	c := &rest.Config{Host: "https://server", Transport: a, QPS: -1, ContentType: "application/json"}
 	tokens, access := authenticationclient.NewForConfigOrDie(c), authorizationclient.NewForConfigOrDie(c)
 	return New(tokens.TokenReviews(), access.SubjectAccessReviews()).Wrap(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, "secret")

@@ -96,7 +96,7 @@ type Dropped struct {
 
 // Add records that an event was filtered out.
 func (d Dropped) Add(key types.NamespacedName, cause workqueue.Cause) {
-	d.controller.recordEnqueue(key, enqueueRecord{Asked: workqueue.Asked{Cause: cause}, droppedByPredicate: d.predicate})
+	d.controller.recordEnqueue(key, enqueueRecord{Cause: cause, droppedByPredicate: d.predicate})
 }
 
 // AddUrgent is the same as Add.

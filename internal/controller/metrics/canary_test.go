@@ -76,7 +76,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 				KnownPod:    pods.Known,
 				LimitRanges: func(string) ([]corev1.LimitRange, error) { return nil, nil },
 				ServiceAccount: func(types.NamespacedName) (corev1.ServiceAccount, bool, error) {
-					return corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default"}, Secrets: []corev1.ObjectReference{{Name: "git"}}}, true, nil
+					return corev1.ServiceAccount{Name: "default", Secrets: []corev1.ObjectReference{{Name: "git"}}}, true, nil
 				},
 				TaskRuns: runs,
 				Pods:     pods,

@@ -103,7 +103,7 @@ func (c Cluster) addPageToPlanner(ctx context.Context, p *planner, resource, tok
 func (c Cluster) createIgnoredSettingEvent(ctx context.Context, ignored Problem) error {
 	now := metav1.Now()
 	_, err := c.Client.Events(ignored.Object.Namespace).Create(ctx, &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("cleanup.%x", now.UnixNano())},
+		Name:           fmt.Sprintf("cleanup.%x", now.UnixNano()),
 		InvolvedObject: ignored.Object, Type: corev1.EventTypeWarning, Reason: "IgnoredSetting",
 		Message: fmt.Sprintf("%.900s; cleanup may delete the runs that this setting would have kept, starting at %s",
 			ignored.Message, now.Add(noticePeriod).UTC().Format(time.RFC3339)),
@@ -115,7 +115,7 @@ func (c Cluster) createIgnoredSettingEvent(ctx context.Context, ignored Problem)
 // deleteRun deletes a run. It fails with a conflict if the run has changed or been recreated.
 func (c Cluster) deleteRun(ctx context.Context, d *Deletion) error {
 	options, err := json.Marshal(metav1.DeleteOptions{
-		TypeMeta:      metav1.TypeMeta{APIVersion: "v1", Kind: "DeleteOptions"},
+		APIVersion: "v1", Kind: "DeleteOptions",
 		Preconditions: &metav1.Preconditions{UID: &d.uid, ResourceVersion: &d.resourceVersion},
 	})
 	if err != nil {

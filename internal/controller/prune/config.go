@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/internal/base/yamlread"
@@ -174,17 +175,17 @@ func validateGroups(path string, groups []runGroup, global *limits) error {
 
 // validateNameAndSelector rejects a name or selector that can match no run, such as a wildcard.
 func (g *runGroup) validateNameAndSelector(path string) error {
-	if len(validation.IsValidLabelValue(g.Name)) > 0 {
+	if len(content.IsLabelValue(g.Name)) > 0 {
 		return fmt.Errorf("%s.name: %.100q matches no run: use the exact name of a Pipeline or Task", path, g.Name)
 	}
 	for i, s := range g.Selector {
 		for _, key := range slices.Sorted(maps.Keys(s.MatchLabels)) {
-			if len(validation.IsQualifiedName(key))+len(validation.IsValidLabelValue(s.MatchLabels[key])) > 0 {
+			if len(content.IsLabelKey(key))+len(content.IsLabelValue(s.MatchLabels[key])) > 0 {
 				return fmt.Errorf("%s.selector[%d].matchLabels: %.100q: %.100q matches no run: use a valid label", path, i, key, s.MatchLabels[key])
 			}
 		}
 		for _, key := range slices.Sorted(maps.Keys(s.MatchAnnotations)) {
-			if len(validation.IsQualifiedName(strings.ToLower(key))) > 0 {
+			if len(content.IsLabelKey(strings.ToLower(key))) > 0 {
 				return fmt.Errorf("%s.selector[%d].matchAnnotations: %.100q matches no run: use a valid annotation name", path, i, key)
 			}
 		}

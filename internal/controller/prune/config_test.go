@@ -38,7 +38,7 @@ func TestPolicyAcceptsUnquotedLabelValuesAndCaseInsensitiveKeys(t *testing.T) {
 	const text = "---\npipelineruns:\n- selector: [{matchLabels: {keep: true, tier: 1}}]\n  TTLSecondsAfterFinished: 60\n---\n"
 	got, err := parseNamespaceSpec(map[string]string{namespaceConfigKey: text}, &limits{})
 	require.NoError(t, err)
-	want := []runGroup{{limits: limits{TTL: new(int32(60))}, Selector: []runSelector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
+	want := []runGroup{{TTL: new(int32(60)), Selector: []runSelector{{MatchLabels: map[string]string{"keep": "true", "tier": "1"}}}}}
 	require.Equal(t, got.PipelineRuns, want, cmp.AllowUnexported(runGroup{}))
 }
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -101,7 +101,7 @@ func (c Cluster) readChildren(ctx context.Context, run types.NamespacedName, res
 		return json.Unmarshal(raw, into)
 	}
 	var list metav1.PartialObjectMetadataList
-	if len(validation.IsValidLabelValue(run.Name)) == 0 {
+	if len(content.IsLabelValue(run.Name)) == 0 {
 		request := c.Client.RESTClient().Get().Resource(resource).Param("labelSelector", crds.LabelPipelineRun+"="+run.Name)
 		if err := read(request, "PartialObjectMetadataList", &list); err != nil {
 			return nil, err

@@ -220,7 +220,7 @@ func (c *testCluster) apply(manifests string) {
 	c.must(nil, yaml.Unmarshal([]byte(documents[0]), &policy))
 	c.must(c.server.Actor("user").Create("configmaps", &policy))
 	for _, document := range documents[1:] {
-		run := crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci"}}
+		run := crds.TaskRun{Namespace: "ci"}
 		c.must(nil, yaml.Unmarshal([]byte(document), &run))
 		c.must(c.server.Actor("user").Create("taskruns", &run))
 		c.finish("taskruns", run.Name)
@@ -351,13 +351,12 @@ func TestPrunerKeepsPipelineRunIfAChildTaskRunChangedSinceItWasCached(t *testing
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
-		parent, err := user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "parent"},
+		parent, err := user.Create("pipelineruns", &crds.PipelineRun{Namespace: "ci", Name: "parent",
 			Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}})
 		c.must(nil, err)
-		c.must(user.Create("taskruns", &crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}, ObjectMeta: metav1.ObjectMeta{
+		c.must(user.Create("taskruns", &crds.TaskRun{Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}},
 			Namespace: "ci", Name: "child", Labels: map[string]string{crds.LabelPipelineRun: "parent"},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: "parent", UID: parent.GetUID()}},
-		}}))
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun, Name: "parent", UID: parent.GetUID()}}}))
 		c.finish("taskruns", "child")
 		c.finish("pipelineruns", "parent")
 		annotate := func(value string) {
@@ -389,7 +388,7 @@ func TestOriginalRunIsKeptIfARerunIsCreatedDuringPruning(t *testing.T) {
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
 		for i := range 70 { // At ten deletions per second, pruning takes seven seconds.
 			name := fmt.Sprintf("run-%02d", i)
-			c.must(user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name},
+			c.must(user.Create("pipelineruns", &crds.PipelineRun{Namespace: "ci", Name: name,
 				Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}}))
 			c.finish("pipelineruns", name)
 		}

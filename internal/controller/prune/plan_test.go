@@ -45,7 +45,7 @@ func put(tb testing.TB, cache *indexer.Indexer, scanner *wire.Scanner, raw []byt
 }
 
 func configMap(namespace, name, key, text string) *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Data: map[string]string{key: "{" + text + "}"}}
+	return &corev1.ConfigMap{Namespace: namespace, Name: name, Data: map[string]string{key: "{" + text + "}"}}
 }
 
 func policyOf(global, namespace string) *policy {

@@ -22,7 +22,7 @@ func TestPrunerKeepsRunsModifiedSinceCachingAndStopsIfPolicyBecomesInvalid(t *te
 		}
 		create := func(i int) {
 			c.must(user.Create("taskruns",
-				&crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: key(i).Name}, Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}}))
+				&crds.TaskRun{Namespace: "ci", Name: key(i).Name, Spec: crds.TaskRunSpec{TaskRef: &crds.TaskRef{Name: "t"}}}))
 		}
 		for i := range 20 {
 			create(i)

@@ -45,7 +45,7 @@ func TestCustomRunKeepsItsPipelineRun(t *testing.T) {
 	withCluster(t, func(c *testCluster) {
 		user := c.server.Actor("user")
 		c.must(user.Create("configmaps", configMap("tekton-pipelines", globalConfigMap, globalConfigKey, "historyLimit: 0")))
-		parent, err := user.Create("pipelineruns", &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "parent"},
+		parent, err := user.Create("pipelineruns", &crds.PipelineRun{Namespace: "ci", Name: "parent",
 			Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}}})
 		c.must(nil, err)
 		c.server.Apply("customruns/ci/child", fmt.Sprintf(`{spec: {customRef: {apiVersion: a/v1, kind: K}}, metadata: {ownerReferences: [

@@ -36,7 +36,8 @@ func TestNodeChangeEnqueuesTheTaskRunsRunningOnThatNode(t *testing.T) {
 		apply := func(cache *indexer.Indexer, event fifo.DeltaType, object metav1.Object) indexer.Change {
 			version++
 			object.SetResourceVersion(strconv.Itoa(version))
-			raw, _ := json.Marshal(object)
+			raw, err := json.Marshal(object)
+			require.NoError(t, err)
 			o, err := wire.NewScanner(facets.NodeReady, facets.PodNode, facets.PodPhase).Scan(wire.JSON, raw)
 			require.NoError(t, err)
 			return cache.Apply(fifo.Entry{Key: o.Own().Key(), Deltas: []fifo.Delta{{Type: event, Object: o.Own(), UID: o.UID()}}})[0]
@@ -44,8 +45,8 @@ func TestNodeChangeEnqueuesTheTaskRunsRunningOnThatNode(t *testing.T) {
 		for _, p := range [][3]string{{"running", "n", "Running"}, {"completed", "n", "Succeeded"}, {"elsewhere", "m", "Running"}} {
 			owners := []metav1.OwnerReference{{Kind: "TaskRun", Name: p[0], UID: "uid", Controller: new(true)}}
 			apply(podCache, fifo.Updated, &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: p[0] + "-pod", UID: types.UID(p[0]), OwnerReferences: owners},
-				Spec:       corev1.PodSpec{NodeName: p[1]}, Status: corev1.PodStatus{Phase: corev1.PodPhase(p[2])},
+				Namespace: "ci", Name: p[0] + "-pod", UID: types.UID(p[0]), OwnerReferences: owners,
+				Spec: corev1.PodSpec{NodeName: p[1]}, Status: corev1.PodStatus{Phase: corev1.PodPhase(p[2])},
 			})
 		}
 		if state := nodes.State("n"); state != "" {
@@ -64,7 +65,7 @@ func TestNodeChangeEnqueuesTheTaskRunsRunningOnThatNode(t *testing.T) {
 			{fifo.Updated, "False", "is not ready", []string{"running"}},
 			{fifo.Deleted, "False", "does not exist", []string{"running"}},
 		} {
-			node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", UID: "n"}}
+			node := &corev1.Node{Name: "n", UID: "n"}
 			node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: step.ready}}
 			queue.names = nil
 			nodes.EnqueueTaskRuns(queue)(apply(nodeCache, step.event, node))

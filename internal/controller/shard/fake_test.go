@@ -91,7 +91,7 @@ func (s *fakeLeases) setLease(t *testing.T, name, holder string, annotations map
 	t.Helper()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: annotations}}
+	lease := &coordinationv1.Lease{Name: name, Annotations: annotations}
 	lease.Spec.HolderIdentity = &holder
 	if there := s.leases[name]; there != nil {
 		lease.ResourceVersion = there.ResourceVersion

@@ -13,7 +13,7 @@ import (
 func TestShardWithoutObjectsReportsZeroLoad(t *testing.T) {
 	l := NewLeases(nil, Config{Shards: 2, Identity: "a", LeaseDuration: time.Minute})
 	half, holder := Range{To: 1 << 63}, "a"
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: leaseName(0), Annotations: map[string]string{rangeClaimAnnotation: half.String()}}}
+	lease := &coordinationv1.Lease{Name: leaseName(0), Annotations: map[string]string{rangeClaimAnnotation: half.String()}}
 	lease.Spec.HolderIdentity = &holder
 	l.observeLeaseLocked(lease, time.Now())
 	if s := l.parseShardLeaseLocked(context.Background(), lease, time.Now()); s.hasCurrentWeights() {

@@ -194,7 +194,7 @@ func acquireSlot(ctx context.Context, slots chan<- struct{}) error {
 
 func statusResponse(code int, reason metav1.StatusReason, message string) (int, []byte) {
 	return code, mustMarshal(metav1.Status{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
-		Status:   metav1.StatusFailure, Reason: reason, Code: int32(code), Message: strconv.Itoa(code) + ": " + message,
+		APIVersion: "v1", Kind: "Status",
+		Status: metav1.StatusFailure, Reason: reason, Code: int32(code), Message: strconv.Itoa(code) + ": " + message,
 	})
 }

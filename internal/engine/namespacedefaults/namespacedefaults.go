@@ -70,7 +70,7 @@ func checkValue(kind, name, value string) string {
 	}
 	// A stored object only gets a warning about these values.
 	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason || name == crds.AnnotationCacheRepository {
-		_, warnings := validation.Task(&crds.Task{ObjectMeta: metav1.ObjectMeta{Annotations: annotations}}, validation.Options{Stored: true})
+		_, warnings := validation.Task(&crds.Task{Annotations: annotations}, validation.Options{Stored: true})
 		return strings.Join(warnings, "; ")
 	}
 	return ""

@@ -22,10 +22,9 @@ func tasksOf(n int, after func(i int) int) []crds.PipelineTask {
 		tasks[i] = crds.PipelineTask{
 			Name:   fmt.Sprintf("task-%d", i),
 			Params: crds.Params{{Name: "p", Value: crds.NewString("v")}},
-			TaskSpec: &crds.EmbeddedTask{TaskSpec: crds.TaskSpec{
+			TaskSpec: &crds.EmbeddedTask{
 				Params: crds.ParamSpecs{{Name: "p"}}, Results: []crds.TaskResult{{Name: "r"}},
-				Steps: []crds.Step{{Image: "busybox", Script: "echo $(params.p) $(params.q) > $(results.r.path)"}},
-			}},
+				Steps: []crds.Step{{Image: "busybox", Script: "echo $(params.p) $(params.q) > $(results.r.path)"}}},
 		}
 		if i > 0 {
 			tasks[i].Params[0].Value = crds.NewString(fmt.Sprintf("$(tasks.task-%d.results.r)", after(i)))

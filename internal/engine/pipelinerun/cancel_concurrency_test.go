@@ -85,7 +85,7 @@ func TestCancelsAreConcurrentAndPrecedeTheNextAction(t *testing.T) {
 			}()
 			parts := Parts{Client: slowCancels{failures: c.failures}, Gate: g, ConcurrentCancels: 16}
 			r := New(Config{}, parts, nil)
-			pass := &Pass{Key: runKey, API: r.parts.Client, r: r, Observation: planner.Observation{Run: &crds.PipelineRun{}}}
+			pass := &Pass{Key: runKey, API: r.parts.Client, r: r, Run: &crds.PipelineRun{}}
 			pass.Run.Status.Annotations = map[string]string{crds.StatusFailedFirst: c.failedFirst}
 			_, result, err := pass.act(t.Context(), p)
 			outcome = fmt.Sprintf("requeue %v, %v", result.Requeue, err)

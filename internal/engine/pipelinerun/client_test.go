@@ -42,7 +42,7 @@ func TestClientSendsExpectedWriteRequests(t *testing.T) {
 			t.Errorf("after %s: %q, %v", w.Seen[len(w.Seen)-1], version, err)
 		}
 	}
-	w.Answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}}
+	w.Answer = &corev1.PersistentVolumeClaim{APIVersion: "v1", Kind: "PersistentVolumeClaim"}
 	if err := c.CreateClaim(ctx, &corev1.PersistentVolumeClaim{ObjectMeta: meta}); err != nil {
 		t.Errorf("claim: %v", err)
 	}
@@ -116,7 +116,7 @@ func TestClientSendsExpectedReadRequests(t *testing.T) {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	w.Status, w.Answer = 404,
-		metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure", Reason: metav1.StatusReasonNotFound, Code: 404}
+		metav1.Status{Kind: "Status", APIVersion: "v1", Status: "Failure", Reason: metav1.StatusReasonNotFound, Code: 404}
 	if _, err := c.GetTaskRun(ctx, key); !apierrors.IsNotFound(err) {
 		t.Errorf("a TaskRun that is not there: %v", err)
 	}

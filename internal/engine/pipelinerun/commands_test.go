@@ -95,9 +95,8 @@ func (h *harness) setStepTimes(name, start, end string) error {
 	at := func(sinceMidnight string) metav1.Time {
 		return metav1.NewTime(time.Now().Truncate(24 * time.Hour).Add(must(time.ParseDuration(sinceMidnight))))
 	}
-	step := crds.StepState{Name: "s", ContainerState: crds.ContainerState{
-		Terminated: &corev1.ContainerStateTerminated{StartedAt: at(start), FinishedAt: at(end)},
-	}}
+	step := crds.StepState{Name: "s",
+		Terminated: &corev1.ContainerStateTerminated{StartedAt: at(start), FinishedAt: at(end)}}
 	status := crds.TaskRunStatus{StartTime: &h.taskRun(name).CreationTimestamp, CompletionTime: new(metav1.Now()), Steps: []crds.StepState{step}}
 	return h.Patch(crds.KindTaskRun, name, `{"status":`+text(status)+`}`)
 }
@@ -110,10 +109,10 @@ func (h *harness) doPod(c transcript.Command) (err error) {
 	for _, name := range slices.DeleteFunc(c.Words(), func(word string) bool { return word == "finished" }) {
 		run := h.taskRun(name)
 		pod := corev1.Pod{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-			ObjectMeta: metav1.ObjectMeta{Name: layout.PodName(run), OwnerReferences: []metav1.OwnerReference{layout.Owner(run)}},
-			Spec:       corev1.PodSpec{NodeName: "node", Containers: []corev1.Container{{Name: "step-s"}}},
-			Status:     corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "step-s", State: state}}},
+			APIVersion: "v1", Kind: "Pod",
+			Name: layout.PodName(run), OwnerReferences: []metav1.OwnerReference{layout.Owner(run)},
+			Spec:   corev1.PodSpec{NodeName: "node", Containers: []corev1.Container{{Name: "step-s"}}},
+			Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "step-s", State: state}}},
 		}
 		if slices.Contains(h.Names("Pod"), pod.Name) {
 			err = errors.Join(err, h.Patch("Pod", pod.Name, text(pod)))

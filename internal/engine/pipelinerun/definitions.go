@@ -241,7 +241,7 @@ func RanPipeline(run *crds.PipelineRun, pipeline *crds.Pipeline) bool {
 	first.Name, first.UID = runinfo.Origin(run)
 	first.Status.Annotations = map[string]string{crds.StatusSubstituted: "true"}
 	first.Status.ChildReferences = nil
-	p := planner.Planner{Observation: planner.Observation{Run: &first}, Config: &planner.Config{}}
+	p := planner.Planner{Run: &first, Config: &planner.Config{}}
 	if p.LoadPipeline(&pipeline.Spec) != nil {
 		return false
 	}

@@ -102,9 +102,8 @@ func (g *randomRun) chance(of int) bool { return g.r.IntN(of) == 0 }
 // newTask generates task i. It depends only on earlier tasks, which keeps the graph acyclic.
 func (g *randomRun) newTask(names []string, i, n int) *modelTask {
 	f := &modelTask{final: i >= n, runs: 1, emitsResult: !g.chance(4)}
-	f.PipelineTask = &crds.PipelineTask{TaskSpec: &crds.EmbeddedTask{TaskSpec: crds.TaskSpec{
-		Steps: []crds.Step{{Image: "x"}}, Results: []crds.TaskResult{{Name: "r"}},
-	}}}
+	f.PipelineTask = &crds.PipelineTask{TaskSpec: &crds.EmbeddedTask{
+		Steps: []crds.Step{{Image: "x"}}, Results: []crds.TaskResult{{Name: "r"}}}}
 	f.outcome = []string{"Succeeded", "Succeeded", "Succeeded", "Succeeded", "Succeeded", "Failed", "TaskRunTimeout", "TaskRunCancelled"}[g.r.IntN(8)]
 	before := names[:min(i, n)]
 	f.Name = fmt.Sprintf("f%d", i)

@@ -85,7 +85,7 @@ func TestMatrixOverTheMemoryBudgetIsRejected(t *testing.T) {
 		param.Value = crds.NewArray("v")
 		product.Params = append(product.Params, param)
 	}
-	embedded := &crds.EmbeddedTask{TaskSpec: crds.TaskSpec{Steps: []crds.Step{{Image: "x"}}}}
+	embedded := &crds.EmbeddedTask{Steps: []crds.Step{{Image: "x"}}}
 	for name, matrix := range map[string]*crds.Matrix{"include": included, "product": product} {
 		run := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineSpec: &crds.PipelineSpec{Tasks: []crds.PipelineTask{{Name: "a",
 			TaskSpec: embedded, Matrix: matrix}}}}}

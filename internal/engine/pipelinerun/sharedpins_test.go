@@ -66,7 +66,7 @@ func (c *pinCluster) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (c *pinCluster) start(namespace, name, text string) (*apiserver.Object, bool) {
 	run, err := c.server.Actor("user").Create("pipelineruns", &crds.PipelineRun{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}},
+		Namespace: namespace, Name: name, Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "p"}},
 	})
 	require.NoError(c, err)
 	stored, _ := c.store(run, text)
@@ -80,7 +80,7 @@ func (c *pinCluster) store(run *apiserver.Object, text string) (bool, error) {
 }
 
 func (c *pinCluster) read(run *apiserver.Object) string {
-	s := resolution.Scope{Hooks: resolution.Hooks{SharedPins: c.pins}, Run: &metav1.ObjectMeta{Namespace: run.GetNamespace()}}
+	s := resolution.Scope{SharedPins: c.pins, Run: &metav1.ObjectMeta{Namespace: run.GetNamespace()}}
 	s.GetRequest = c.api.GetRequest
 	doc, ok, err := s.ReadPin(c.Context(), run.GetUID(), crds.KindTask, crds.ResolverRef{})
 	if require.NoError(c, err); !ok {

@@ -59,15 +59,15 @@ func (c Config) Assistant(run *crds.PipelineRun, owner metav1.OwnerReference, cl
 	name, pod := AssistantName(run.Name, ""), c.podSpec(run.Spec.TaskRunTemplate)
 	for i, claim := range claims {
 		pod.Volumes = append(pod.Volumes, corev1.Volume{
-			Name:         "workspace-" + strconv.Itoa(i),
-			VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}},
+			Name:                  "workspace-" + strconv.Itoa(i),
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
 		})
 	}
 	podLabels := labels.Merge(run.Labels, assistantLabels(name))
 	podLabels[crds.LabelPipelineRun] = run.Name
 	return &appsv1.StatefulSet{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: run.Namespace, Name: name, Labels: podLabels, OwnerReferences: []metav1.OwnerReference{owner}},
+		APIVersion: "apps/v1", Kind: "StatefulSet",
+		Namespace: run.Namespace, Name: name, Labels: podLabels, OwnerReferences: []metav1.OwnerReference{owner},
 		Spec: appsv1.StatefulSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: assistantLabels(name)},
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: podLabels}, Spec: pod},

@@ -55,7 +55,7 @@ func TestRunPodTemplateOverridesAffinityAssistantDefaults(t *testing.T) {
 }
 
 func TestCoscheduledPodPrefersTheNodeOfEarlierPods(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{LabelGroup: "g"}}}
+	pod := &corev1.Pod{Labels: map[string]string{LabelGroup: "g"}}
 	Apply(pod, "n1")
 	preferred := pod.Spec.Affinity.NodeAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 	if got := fmt.Sprint(preferred); got != "[{100 {[] [{metadata.name In [n1]}]}}]" {
@@ -69,7 +69,7 @@ func TestCoscheduledPodPrefersTheNodeOfEarlierPods(t *testing.T) {
 func TestFirstPodOfAGroupSpreadsUnlessItHasItsOwnConstraint(t *testing.T) {
 	own := corev1.TopologySpreadConstraint{MaxSkew: 3, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.ScheduleAnyway}
 	for wantSkew, constraints := range map[int32][]corev1.TopologySpreadConstraint{1: nil, 3: {own}} {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{LabelGroup: "g"}}}
+		pod := &corev1.Pod{Labels: map[string]string{LabelGroup: "g"}}
 		pod.Spec.TopologySpreadConstraints = constraints
 		Apply(pod, "")
 		if got := pod.Spec.TopologySpreadConstraints; len(got) != 1 || got[0].MaxSkew != wantSkew || pod.Spec.Affinity.PodAntiAffinity != nil {

@@ -18,7 +18,7 @@ import (
 // A task in a nested pipeline is written TASK/INNER=OUTCOME, after the entry for TASK.
 func completed(t *testing.T, status, children string) (*crds.PipelineRun, Getter) {
 	t.Helper()
-	source := &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Name: "src", UID: "src"}}
+	source := &crds.PipelineRun{Name: "src", UID: "src"}
 	source.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionFalse, Reason: "Failed"}}
 	if err := yaml.UnmarshalStrict([]byte("{"+status+"}"), &source.Status); err != nil {
 		t.Fatal(err)

@@ -80,7 +80,7 @@ func verifyWith(t *testing.T, patches ...string) string {
 	}
 	require.NoError(t, json.Unmarshal(merged, &cluster))
 	facts := Facts{
-		Run:     cmp.Or(cluster.Run, &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{UID: "new"}, Spec: cluster.Source.Spec}),
+		Run:     cmp.Or(cluster.Run, &crds.PipelineRun{UID: "new", Spec: cluster.Source.Spec}),
 		Claims:  map[string]*metav1.PartialObjectMetadata{"w": cluster.Claim},
 		Version: func(kind, name string) (string, error) { return cluster.Versions[kind+"/"+name], nil },
 		Child: func(_, name string) (record *Record, _ error) {

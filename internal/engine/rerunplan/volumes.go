@@ -73,9 +73,7 @@ func volumesOf(run *crds.TaskRun, defaults *crds.PodTemplate) (volumes []volume)
 
 func boundVolume(b crds.WorkspaceBinding) volume {
 	return volume{
-		VolumeSource: corev1.VolumeSource{
-			PersistentVolumeClaim: b.PersistentVolumeClaim, EmptyDir: b.EmptyDir, ConfigMap: b.ConfigMap, Secret: b.Secret, Projected: b.Projected, CSI: b.CSI,
-		},
+		PersistentVolumeClaim: b.PersistentVolumeClaim, EmptyDir: b.EmptyDir, ConfigMap: b.ConfigMap, Secret: b.Secret, Projected: b.Projected, CSI: b.CSI,
 		description: fmt.Sprintf("the workspace %q", b.Name), subPath: b.SubPath,
 		readOnly: b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ReadOnly,
 	}

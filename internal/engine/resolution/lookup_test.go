@@ -36,7 +36,7 @@ func lookup(t *testing.T, s *resolution.Scope, resolver string) (*crds.Task, res
 	t.Helper()
 	ref := crds.ResolverRef{Resolver: resolver, Params: crds.Params{{Name: "name", Value: crds.NewString("t")}}}
 	task, out, err := resolution.Lookup(t.Context(), s, crds.KindTask, ref, func(_ context.Context, key types.NamespacedName) (_ *crds.Task, none, err error) {
-		return &crds.Task{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, UID: "1"}}, nil, nil
+		return &crds.Task{Namespace: key.Namespace, Name: key.Name, UID: "1"}, nil, nil
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func TestClusterResolverAppliesDefaultKindAndNamespace(t *testing.T) {
 		s.ClusterPolicy = func(context.Context) (resolution.ClusterPolicy, error) { return c.policy, nil }
 		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, c.ref,
 			func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
-				return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
+				return &crds.Pipeline{Namespace: key.Namespace, Name: key.Name}, nil, nil
 			})
 		got := fmt.Sprint(out.Err, err)
 		if found != nil {

@@ -52,13 +52,11 @@ func RequestName(namespace, run string, ref crds.ResolverRef) string {
 // Request returns the ResolutionRequest for a run's reference.
 func Request(namespace, run string, owner metav1.OwnerReference, ref crds.ResolverRef) *crds.ResolutionRequest {
 	return &crds.ResolutionRequest{
-		TypeMeta: metav1.TypeMeta{APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: RequestName(namespace, run, ref),
-			Labels:          map[string]string{crds.LabelResolver: ref.Resolver},
-			OwnerReferences: []metav1.OwnerReference{owner},
-		},
-		Spec: crds.ResolutionRequestSpec{Params: ref.Params},
+		APIVersion: crds.APIVersionResolution, Kind: crds.KindResolutionRequest,
+		Namespace: namespace, Name: RequestName(namespace, run, ref),
+		Labels:          map[string]string{crds.LabelResolver: ref.Resolver},
+		OwnerReferences: []metav1.OwnerReference{owner},
+		Spec:            crds.ResolutionRequestSpec{Params: ref.Params},
 	}
 }
 

@@ -134,7 +134,7 @@ func (p *SharedPins) discardIncomplete(ctx context.Context, namespace string, ru
 		if request == nil {
 			continue
 		}
-		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{Kind: crds.KindResolutionRequest}, ObjectMeta: request.ObjectMeta}
+		object := &metav1.PartialObjectMetadata{Kind: crds.KindResolutionRequest, ObjectMeta: request.ObjectMeta}
 		if err := p.api.DeleteObject(ctx, object); err != nil && !apierrors.IsNotFound(err) && !isRejection(err) {
 			return err
 		}

@@ -30,7 +30,7 @@ func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
 	if version, err := c.PatchTaskRun(ctx, key, []byte(`{"metadata":{}}`)); version != "42" || err != nil {
 		t.Errorf("metadata: %s %v", version, err)
 	}
-	w.Answer = &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "42"}}
+	w.Answer = &corev1.Pod{APIVersion: "v1", Kind: "Pod", Name: "x", ResourceVersion: "42"}
 	if version, err := c.DeletePod(ctx, key, "uid-1", ""); version != "42" || err != nil {
 		t.Errorf("delete: %s %v", version, err)
 	}
@@ -40,18 +40,18 @@ func TestAPIClientSendsExpectedWriteRequests(t *testing.T) {
 	if version, err := c.DeletePod(ctx, key, "uid-1", "41"); version != "42" || err != nil {
 		t.Errorf("delete with a resourceVersion: %s %v", version, err)
 	}
-	if pod, err := c.CreatePod(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "x"}}); err != nil || pod.ResourceVersion != "42" {
+	if pod, err := c.CreatePod(ctx, &corev1.Pod{Namespace: "ns", Name: "x"}); err != nil || pod.ResourceVersion != "42" {
 		t.Errorf("create: %v %v", pod, err)
 	}
-	if err := c.CreateClaim(ctx, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "c"}}); err != nil {
+	if err := c.CreateClaim(ctx, &corev1.PersistentVolumeClaim{Namespace: "ns", Name: "c"}); err != nil {
 		t.Errorf("claim: %v", err)
 	}
-	w.Answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"}}
+	w.Answer = &corev1.PersistentVolumeClaim{APIVersion: "v1", Kind: "PersistentVolumeClaim"}
 	if exists, err := c.HasClaim(ctx, types.NamespacedName{Namespace: "ns", Name: "c"}); !exists || err != nil {
 		t.Errorf("the claim is there: %t %v", exists, err)
 	}
-	w.Answer = &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
-		ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: time.Now()}}}
+	w.Answer = &corev1.PersistentVolumeClaim{APIVersion: "v1", Kind: "PersistentVolumeClaim",
+		DeletionTimestamp: &metav1.Time{Time: time.Now()}}
 	if exists, err := c.HasClaim(ctx, types.NamespacedName{Namespace: "ns", Name: "c"}); exists || err != nil {
 		t.Errorf("a claim that is being deleted is there: %t %v", exists, err)
 	}
@@ -128,7 +128,7 @@ func TestAPIClientSendsExpectedReadRequests(t *testing.T) {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	w.Status = 404
-	w.Answer = metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: "Failure",
+	w.Answer = metav1.Status{Kind: "Status", APIVersion: "v1", Status: "Failure",
 		Reason: metav1.StatusReasonNotFound, Code: 404, Message: `tasks.tekton.dev "x" not found`}
 	if _, err := c.GetTask(ctx, key); err == nil || err.Error() != `tasks.tekton.dev "x" not found` {
 		t.Errorf("a Task that is not there: %v", err)

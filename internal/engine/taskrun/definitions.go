@@ -88,7 +88,7 @@ func (p *Pass) observeRemoteStepActions(ctx context.Context, scope *resolution.S
 		if !taskspec.UsesResolver(step) {
 			continue
 		}
-		lookup := taskspec.ActionLookup{Outcome: resolution.Outcome{Err: refsErr}}
+		lookup := taskspec.ActionLookup{Err: refsErr}
 		if refsErr == nil {
 			var err error
 			from := resolution.Reference[crds.StepAction]{Remote: refs[i], Supplied: supplied}

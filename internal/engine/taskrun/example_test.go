@@ -15,14 +15,14 @@ import (
 func Example() {
 	now := time.Date(2026, 9, 1, 12, 0, 0, 0, time.UTC)
 	run := &crds.TaskRun{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "run-1", CreationTimestamp: metav1.NewTime(now)},
+		Namespace: "ci", Name: "build", UID: "run-1", CreationTimestamp: metav1.NewTime(now),
 		Spec: crds.TaskRunSpec{TaskSpec: &crds.TaskSpec{
 			Steps: []crds.Step{{Name: "make", Image: "golang", Command: []string{"make"}}},
 		}},
 	}
 	config := Config{EntrypointImage: "registry.example/millrace:v1"}
 
-	p := makePlan(planner.Observation{Run: run, PodInputs: planner.PodInputs{ImageVolume: true}}, now, config)
+	p := makePlan(planner.Observation{Run: run, ImageVolume: true}, now, config)
 	fmt.Println(p)
 
 	// Apply the plan's actions, then simulate a failure of the pod.
@@ -33,7 +33,7 @@ func Example() {
 		Name:  "step-make",
 		State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2, Reason: "Error"}},
 	}}}
-	fmt.Println(makePlan(planner.Observation{Run: run, PodLookup: planner.PodLookup{Pod: pod}}, now.Add(time.Minute), config))
+	fmt.Println(makePlan(planner.Observation{Run: run, Pod: pod}, now.Add(time.Minute), config))
 
 	// Output:
 	// the run has not begun

@@ -151,7 +151,7 @@ func (s *story) changePod(m moment) {
 	}
 	if reason, message, ok := strings.Cut(m.Warning, ": "); ok {
 		s.removeAll("Event")
-		s.create("Event", &corev1.Event{ObjectMeta: metav1.ObjectMeta{Name: "warning"}, Reason: reason, Message: message})
+		s.create("Event", &corev1.Event{Name: "warning", Reason: reason, Message: message})
 		s.editPod(func(pod *corev1.Pod) { pod.Spec.NodeName = "node" })
 	}
 	if m.Foreign != "" {

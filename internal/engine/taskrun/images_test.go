@@ -37,8 +37,8 @@ func TestStepArgsListTheEntrypointForEachArchitectureOfAMultiArchImage(t *testin
 		host, index := serve(t, registry.New(registry.Logger(log.New(io.Discard, "", 0)))), v1.ImageIndex(empty.Index)
 		for architecture, entrypoint := range map[string]string{runtime.GOARCH: "/native", other: command} {
 			index = mutate.AppendManifests(index, mutate.IndexAddendum{
-				Add:        fixture.Must(mutate.Config(empty.Image, v1.Config{Entrypoint: []string{entrypoint}, Cmd: []string{"unused"}})),
-				Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: architecture}},
+				Add:      fixture.Must(mutate.Config(empty.Image, v1.Config{Entrypoint: []string{entrypoint}, Cmd: []string{"unused"}})),
+				Platform: &v1.Platform{OS: "linux", Architecture: architecture},
 			})
 		}
 		fixture.Check(remote.WriteIndex(fixture.Must(name.ParseReference(host+"/tool")), index))

@@ -35,11 +35,11 @@ spec:
 ---
 {kind: ServiceAccount, metadata: {name: builder}, secrets: [{name: git}, {name: pull}]}`)
 	w.create("Secret", &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "git", Annotations: map[string]string{"tekton.dev/git-0": "https://git.example"}},
-		Type:       corev1.SecretTypeBasicAuth, Data: map[string][]byte{"username": []byte(canary + "1"), "password": []byte(canary + "2")},
+		Name: "git", Annotations: map[string]string{"tekton.dev/git-0": "https://git.example"},
+		Type: corev1.SecretTypeBasicAuth, Data: map[string][]byte{"username": []byte(canary + "1"), "password": []byte(canary + "2")},
 	})
-	pull := corev1.Secret{Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: []byte(canary + "3")}}
-	pull.Name = "pull"
+	pull := corev1.Secret{Type: corev1.SecretTypeDockerConfigJson, Data: map[string][]byte{corev1.DockerConfigJsonKey: []byte(canary + "3")},
+		Name: "pull"}
 	w.create("Secret", &pull)
 	w.Do("config\nimages: {unknown: {entrypoint: [run]}}")
 	var output strings.Builder

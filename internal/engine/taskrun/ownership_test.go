@@ -20,9 +20,8 @@ func podWithVolumeFields(volumes int) *corev1.Pod {
 	}
 	fields := `{"f:metadata":{"f:labels":{"f:a":{}}},"f:spec":{"f:activeDeadlineSeconds":{},"f:volumes":{".":{}` + list.String() + `},` +
 		`"f:containers":{"k:a":{".":{},"f:args":{},"f:env":{},"f:image":{},"f:name":{},"f:resources":{"f:limits":{}},"f:volumeMounts":{}}}}}`
-	return &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{
-		Namespace: "ns", Name: "x", UID: "uid-1", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "millrace", FieldsV1: metav1.NewFieldsV1(fields)}},
-	}}
+	return &corev1.Pod{APIVersion: "v1", Kind: "Pod",
+		Namespace: "ns", Name: "x", UID: "uid-1", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "millrace", FieldsV1: metav1.NewFieldsV1(fields)}}}
 }
 
 func TestOnlyLargePodsDisownTheirImmutableFields(t *testing.T) {

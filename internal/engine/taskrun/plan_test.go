@@ -20,8 +20,8 @@ import (
 func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 	dashes := strings.Repeat("-", 60)
 	mine := func(o *planner.Observation) {
-		o.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "run-pod",
-			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: new(true)}}}}
+		o.Pod = &corev1.Pod{Name: "run-pod",
+			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: "u", Controller: new(true)}}}
 	}
 	for what, c := range map[string]struct {
 		spec  string
@@ -41,7 +41,7 @@ func TestPlannerDoesNotPanicOnAMalformedRunOrPod(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			run := fixture.TaskRun(t, c.spec)
 			run.UID = "u"
-			o := planner.Observation{Run: run, PodInputs: planner.PodInputs{ImageVolume: true}}
+			o := planner.Observation{Run: run, ImageVolume: true}
 			if c.craft != nil {
 				c.craft(&o)
 			}
@@ -65,7 +65,7 @@ func TestQueueingInAConcurrencyGroupDoesNotShortenTheRetryBackoff(t *testing.T) 
 		w.Do("reconcile")
 		w.Do("pod step-a exits 1")
 		w.Do("reconcile")
-		o := planner.Observation{Run: w.run(), ForFeatures: planner.ForFeatures{Notes: notes.Set{QueuedNote}}}
+		o := planner.Observation{Run: w.run(), Notes: notes.Set{QueuedNote}}
 		if p := makePlan(o, time.Now(), Config{}); len(p.Actions) > 0 || p.Requeue != 10*time.Second {
 			t.Errorf("got the plan %q, want only a requeue after 10s", p)
 		}
@@ -96,7 +96,7 @@ func FuzzNames(f *testing.F) {
 		if len(validation.IsDNS1123Subdomain(text)) > 0 {
 			return // the API server would reject this run name
 		}
-		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Name: text}}
+		run := &crds.TaskRun{Name: text}
 		run.Status.RetriesStatus = make([]crds.TaskRunStatus, min(max(attempts, 0), 100))
 		pod := layout.PodName(run)
 		if len(pod) > validation.DNS1123LabelMaxLength || len(validation.IsDNS1123Subdomain(pod)) > 0 {

@@ -30,7 +30,7 @@ func TestSlowReadsOfEventsLeaveWorkersForOtherRuns(t *testing.T) {
 		r := New(Config{}, Parts{Client: slowEvents{&APIClient{}}}, nil)
 		inquire := func(n int) (warning string, replan bool, result reconcile.Result) {
 			p := r.newPass(types.NamespacedName{Namespace: "ns", Name: fmt.Sprint("run-", n)})
-			p.Pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}}
+			p.Pod = &corev1.Pod{UID: "pod"}
 			replan, result, err := p.act(t.Context(), planner.Plan{Inquire: true})
 			if err != nil {
 				t.Error(err)

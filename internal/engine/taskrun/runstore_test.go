@@ -17,8 +17,8 @@ import (
 
 func startedPod(name string, labels map[string]string, owners ...metav1.OwnerReference) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, Labels: labels, OwnerReferences: owners},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
+		Namespace: "ci", Name: name, Labels: labels, OwnerReferences: owners,
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
 		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
 			{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
 		}},
@@ -26,7 +26,7 @@ func startedPod(name string, labels map[string]string, owners ...metav1.OwnerRef
 }
 
 func runWithStartedPod(name string) (types.NamespacedName, *crds.TaskRun, *corev1.Pod) {
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: name, UID: types.UID("uid-" + name)}}
+	run := &crds.TaskRun{Namespace: "ci", Name: name, UID: types.UID("uid-" + name)}
 	owner := metav1.OwnerReference{Kind: crds.KindTaskRun, Name: name, UID: run.UID, Controller: new(true)}
 	return runKey(run), run, startedPod(layout.PodName(run), nil, owner)
 }
@@ -41,7 +41,7 @@ func TestStandbyReplicaRemembersThatADeletedPodHadStarted(t *testing.T) {
 	key, run, pod := runWithStartedPod("build")
 	var r Reconciler
 	r.PodGone(pod, true)
-	o := &Pass{Observation: planner.Observation{Run: run}}
+	o := &Pass{Run: run}
 	if r.store.syncObservation(key, o); !o.StartObserved {
 		t.Error("StartObserved = false, want true")
 	}
@@ -60,7 +60,7 @@ func TestPodStartIsRecordedBeforeItsRunReachesTheCache(t *testing.T) {
 	r.PodGone(gone, false)
 	r.PodGone(latePod, false)
 	r.store.syncObservation(late, &Pass{}) // a reconcile that finds no run must keep the record
-	o := &Pass{Observation: planner.Observation{Run: lateRun}}
+	o := &Pass{Run: lateRun}
 	if r.store.syncObservation(late, o); !o.StartObserved {
 		t.Error("StartObserved = false, want true")
 	}
@@ -87,7 +87,7 @@ func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *test
 	r.PodGone(pod("again"), false)
 	r.PodGone(pod("0"), false)
 	r.store.syncObservation(key,
-		&Pass{Observation: planner.Observation{Run: &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "again", UID: "uid-again"}}}})
+		&Pass{Run: &crds.TaskRun{Namespace: "ci", Name: "again", UID: "uid-again"}})
 	r.PodGone(pod("again"), false)
 	for i := range maxUncachedRuns { // run "0" is already recorded, and the last iteration evicts it
 		r.PodGone(pod(fmt.Sprint(i)), false)
@@ -119,18 +119,18 @@ func TestReconcilerLearnsFromTheCacheThatADeletedPodHadStarted(t *testing.T) {
 }
 
 func TestLateWatchEventsDoNotEraseTheRecordOfAPodStart(t *testing.T) {
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "new"}}
+	run := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "new"}
 	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 1)
-	old := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}}
+	old := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}
 	old.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
 	key := runKey(run)
 	for name, event := range map[string]func(*Reconciler){
 		"old run deleted": func(r *Reconciler) { r.Forget(key, old.UID) },
 		"old run reconciled": func(r *Reconciler) {
-			r.store.syncObservation(key, &Pass{Observation: planner.Observation{Run: old}})
+			r.store.syncObservation(key, &Pass{Run: old})
 		},
 		"old run settled": func(r *Reconciler) {
-			r.store.markFinished(key, &Pass{Observation: planner.Observation{Run: old}})
+			r.store.markFinished(key, &Pass{Run: old})
 		},
 		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "old")), false) },
 		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "new")), true) },
@@ -138,7 +138,7 @@ func TestLateWatchEventsDoNotEraseTheRecordOfAPodStart(t *testing.T) {
 		var r Reconciler
 		r.PodGone(startedPod("build-pod-retry1", runLabels("build", "new")), false)
 		event(&r)
-		o := &Pass{Observation: planner.Observation{Run: run}}
+		o := &Pass{Run: run}
 		if r.store.syncObservation(key, o); !o.StartObserved {
 			t.Errorf("%s: the started attempt would run again", name)
 		}
@@ -154,7 +154,7 @@ func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod,
 
 // A user changes the pod's owner reference. The pod's labels still identify the run whose step it started.
 func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build", UID: "u1"}}
+	run := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "u1"}
 	for what, owners := range map[string][]metav1.OwnerReference{
 		"no owner":      nil,
 		"another owner": {{Kind: crds.KindTaskRun, Name: run.Name, UID: "u9", Controller: new(true)}},
@@ -162,10 +162,10 @@ func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
 		pod := startedPod(layout.PodName(run), runLabels(run.Name, string(run.UID)), owners...)
 		var seen, gone Reconciler
 		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-		seen.store.syncObservation(key, &Pass{Observation: planner.Observation{Run: run, PodLookup: planner.PodLookup{Pod: pod}}})
+		seen.store.syncObservation(key, &Pass{Run: run, Pod: pod})
 		gone.PodGone(pod, true)
 		for how, r := range map[string]*Reconciler{"a reconcile": &seen, "a delete event": &gone} {
-			o := &Pass{Observation: planner.Observation{Run: run}}
+			o := &Pass{Run: run}
 			if r.store.syncObservation(key, o); !o.StartObserved {
 				t.Errorf("%s: StartObserved = false after %s, want true", what, how)
 			}

@@ -271,7 +271,7 @@ func (w *world) reconciler() *Reconciler { return w.Reconciler().(*Reconciler) }
 
 // run returns the stored TaskRun, or an empty one named "run" if there is none.
 func (w *world) run() *crds.TaskRun {
-	run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: reconciletest.Namespace, Name: "run"}}
+	run := &crds.TaskRun{Namespace: reconciletest.Namespace, Name: "run"}
 	for _, name := range w.Names(crds.KindTaskRun) {
 		_ = json.Unmarshal(w.Object(crds.KindTaskRun, name), run) // some tests store a run that does not decode
 	}

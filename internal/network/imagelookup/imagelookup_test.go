@@ -71,7 +71,7 @@ func (s *fakeRegistry) pushIndex(t *testing.T, repository string, entrypoint []s
 	t.Helper()
 	image := fixture.Must(mutate.Config(empty.Image, v1.Config{Entrypoint: entrypoint}))
 	index := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{
-		Add: image, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: runtime.GOARCH}},
+		Add: image, Platform: &v1.Platform{OS: "linux", Architecture: runtime.GOARCH},
 	})
 	if err := remote.WriteIndex(fixture.Must(name.ParseReference(s.host()+"/"+repository)), index); err != nil {
 		t.Fatal(err)
@@ -161,8 +161,8 @@ func TestImageLookupFallsBackToAnotherLinuxArchitecture(t *testing.T) {
 	index := v1.ImageIndex(empty.Index)
 	for _, platform := range []string{"unknown/unknown", "linux/s390x", "linux/" + runtime.GOARCH} {
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
-			Add:        fixture.Must(mutate.Config(empty.Image, v1.Config{Cmd: []string{platform}})),
-			Descriptor: v1.Descriptor{Platform: fixture.Must(v1.ParsePlatform(platform))},
+			Add:      fixture.Must(mutate.Config(empty.Image, v1.Config{Cmd: []string{platform}})),
+			Platform: fixture.Must(v1.ParsePlatform(platform)),
 		})
 		fixture.Check(remote.WriteIndex(fixture.Must(name.ParseReference(s.host()+"/tool")), index))
 		got, err := r.Entrypoint(t.Context(), s.host()+"/tool", nil)

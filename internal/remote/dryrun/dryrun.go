@@ -72,7 +72,7 @@ type definitionObject struct {
 func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav1.ObjectMeta, spec []byte) ([]byte, resolution.Outcome, error) {
 	apiVersion, _ := resourceOf(q.Kind)
 	definition := definitionObject{
-		TypeMeta: metav1.TypeMeta{APIVersion: apiVersion, Kind: q.Kind},
+		APIVersion: apiVersion, Kind: q.Kind,
 		Metadata: metav1.ObjectMeta{Namespace: q.Run.GetNamespace(), Labels: metadata.Labels, Annotations: metadata.Annotations},
 		Spec:     spec,
 	}

@@ -37,7 +37,7 @@ func (s *server) admitter() *Admitter {
 			code := http.StatusCreated
 			if code, body = max(code, s.code), bytes.ReplaceAll(body, []byte(`"old"`), []byte(`"new"`)); s.code != 0 {
 				reason := map[int]metav1.StatusReason{500: metav1.StatusReasonInternalError}[code]
-				body, err = json.Marshal(metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
+				body, err = json.Marshal(metav1.Status{APIVersion: "v1", Kind: "Status",
 					Status: "Failure", Code: int32(code), Reason: reason, Message: s.message})
 			}
 			header := http.Header{"Content-Type": {"application/json"}, "Warning": {fmt.Sprintf("299 - %q", s.warning)}}

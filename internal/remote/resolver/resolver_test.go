@@ -197,10 +197,10 @@ func TestClusterResolverDefaultsToRunNamespaceAndRejectsBlockedNamespaces(t *tes
 	for namespace, want := range map[string]string{
 		"team": "team/p", "secret": "namespace secret is blocked", "b": "namespace b is blocked", "prod-1": "namespace prod-1 is blocked", "prod": "prod/p",
 	} {
-		s := &resolution.Scope{Hooks: resolution.Hooks{ClusterPolicy: f.clusterPolicy}, Run: &metav1.ObjectMeta{Namespace: namespace}}
+		s := &resolution.Scope{ClusterPolicy: f.clusterPolicy, Run: &metav1.ObjectMeta{Namespace: namespace}}
 		found, out, err := resolution.Lookup(t.Context(), s, crds.KindPipeline, ref,
 			func(_ context.Context, key types.NamespacedName) (_ *crds.Pipeline, none, err error) {
-				return &crds.Pipeline{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}, nil, nil
+				return &crds.Pipeline{Namespace: key.Namespace, Name: key.Name}, nil, nil
 			})
 		got := fmt.Sprint(out.Err, err)
 		if found != nil {

@@ -57,7 +57,7 @@ func (s *fetchStore) getOrCreate(k hashKey) (f *fetch, created bool) {
 	if f := s.running[k]; f != nil {
 		return f, false
 	}
-	s.running[k] = &fetch{key: k, fetchState: fetchState{startTime: time.Now()}, waiters: map[types.UID]func(){}}
+	s.running[k] = &fetch{key: k, startTime: time.Now(), waiters: map[types.UID]func(){}}
 	return s.running[k], true
 }
 

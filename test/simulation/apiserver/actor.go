@@ -33,7 +33,7 @@ func (a Actor) Create(resource string, object any) (*Object, error) {
 	u.SetAPIVersion(r.apiVersion())
 	u.SetKind(r.Kind)
 	return a.apply(write{
-		Request:  Request{Verb: "create", Resource: resource, Key: types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()}},
+		Verb: "create", Resource: resource, Key: types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()},
 		resource: r, object: u,
 	})
 }
@@ -52,7 +52,7 @@ func Change[T any](a Actor, resource, subresource string, key types.NamespacedNa
 			return nil, err
 		}
 		after, err := a.apply(write{
-			Request:  Request{Verb: "update", Resource: resource, Subresource: subresource, Key: key},
+			Verb: "update", Resource: resource, Subresource: subresource, Key: key,
 			resource: a.server.resources[resource], object: u,
 		})
 		if !apierrors.IsConflict(err) {
@@ -77,7 +77,7 @@ func (r *Resource) untyped(object any) (*unstructured.Unstructured, error) {
 // Patch applies a merge patch.
 func (a Actor) Patch(resource, subresource string, key types.NamespacedName, patch string) (*Object, error) {
 	return a.apply(write{
-		Request:  Request{Verb: "patch", Resource: resource, Subresource: subresource, Key: key},
+		Verb: "patch", Resource: resource, Subresource: subresource, Key: key,
 		resource: a.server.resources[resource], patchType: types.MergePatchType, patch: []byte(patch),
 	})
 }
@@ -85,7 +85,7 @@ func (a Actor) Patch(resource, subresource string, key types.NamespacedName, pat
 // Delete deletes an object, honouring finalizers and grace periods.
 func (a Actor) Delete(resource string, key types.NamespacedName, options metav1.DeleteOptions) (*Object, error) {
 	return a.apply(write{
-		Request:  Request{Verb: "delete", Resource: resource, Key: key},
+		Verb: "delete", Resource: resource, Key: key,
 		resource: a.server.resources[resource], options: options,
 	})
 }

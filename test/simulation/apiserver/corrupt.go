@@ -203,7 +203,7 @@ func bodyOf(o *Object) []byte {
 
 // envelope wraps a protobuf message as Kubernetes does: in a runtime.Unknown, after the prefix "k8s\x00".
 func envelope(about metav1.TypeMeta, body []byte) []byte {
-	u := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: about.APIVersion, Kind: about.Kind}, Raw: body}
+	u := runtime.Unknown{APIVersion: about.APIVersion, Kind: about.Kind, Raw: body}
 	return append([]byte("k8s\x00"), must(u.Marshal())...)
 }
 

@@ -247,7 +247,7 @@ func fillPaths(files []corev1.DownwardAPIVolumeFile) {
 func admitPod(p *corev1.Pod) {
 	s := &p.Spec
 	orElse(&s.ServiceAccountName, "default")
-	s.DeprecatedServiceAccount = s.ServiceAccountName
+	s.DeprecatedServiceAccount = s.ServiceAccountName //nolint:staticcheck // the real API server still sets it
 	pointTo(&s.Priority, 0)
 	pointTo(&s.PreemptionPolicy, corev1.PreemptLowerPriority)
 	for _, key := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {

@@ -145,7 +145,7 @@ type page struct {
 // paginate takes one page from objects sorted by key. Like a real server, it sets a continue token whenever objects
 // remain, even if none of them matches the selector.
 func paginate(all []*Object, which selection, version uint64, start string, limit int) page {
-	p := page{ListMeta: metav1.ListMeta{ResourceVersion: fmt.Sprint(version)}}
+	p := page{ResourceVersion: fmt.Sprint(version)}
 	for i, o := range all {
 		key := "/" + o.GetName()
 		if which.namespace == "" && !o.resource.global {

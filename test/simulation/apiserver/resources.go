@@ -75,7 +75,7 @@ func resources() map[string]*Resource {
 		builtIn(admission.WithResource("validatingwebhookconfigurations"), "ValidatingWebhookConfiguration", rules{global: true, hasGeneration: true}),
 		builtIn(admission.WithResource("validatingadmissionpolicies"), "ValidatingAdmissionPolicy", rules{global: true, hasGeneration: true}),
 		builtIn(admission.WithResource("validatingadmissionpolicybindings"), "ValidatingAdmissionPolicyBinding", rules{global: true, hasGeneration: true}),
-		{GroupVersionResource: schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"},
+		{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions",
 			Kind: "CustomResourceDefinition", custom: newOf[definition], global: true},
 		builtIn(core.WithResource("nodes"), "Node", rules{global: true, status: true}),
 		builtIn(schedulingv1.SchemeGroupVersion.WithResource("priorityclasses"), "PriorityClass", rules{global: true}),

@@ -83,8 +83,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return
 	}
-	a := call{link: link, query: r.URL.Query(), accept: r.Header.Get("Accept"), sent: time.Now(), body: raw}
-	a.Actor = link.Actor
+	a := call{link: link, query: r.URL.Query(), accept: r.Header.Get("Accept"), sent: time.Now(), body: raw,
+		Actor: link.Actor}
 	refused := s.decodeRequest(r, &a)
 	if refused != nil {
 		refuse(w, a, refused)

@@ -305,7 +305,7 @@ func (s *Server) RemoveCRD(resource string) {
 	r := s.resources[resource]
 	for _, o := range s.sortedLocked(resource) {
 		key := o.Key()
-		s.seenLocked(Exchange{Request: Request{Actor: "apiserver", Verb: "delete", Resource: resource, Key: key},
+		s.seenLocked(Exchange{Actor: "apiserver", Verb: "delete", Resource: resource, Key: key,
 			Code: 200, Before: o, At: time.Now(), Sent: time.Now()})
 		s.commitLocked(r, key, o, nil)
 	}

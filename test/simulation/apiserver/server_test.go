@@ -68,8 +68,8 @@ func withServer(t *testing.T, contentType string, interference apiserver.Interfe
 
 func pod(name string) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Labels: map[string]string{"of": "ours"}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "step-one", Image: "busybox"}}},
+		Namespace: "default", Name: name, Labels: map[string]string{"of": "ours"},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-one", Image: "busybox"}}},
 	}
 }
 

@@ -184,7 +184,7 @@ type realServer struct {
 func (s realServer) newNamespace(t *testing.T, script string) (string, error) {
 	t.Helper()
 	name := fmt.Sprintf("dialogue-%s-%x", script, time.Now().UnixNano()&0xffffff)
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	ns := &corev1.Namespace{Name: name}
 	if _, err := s.core.Namespaces().Create(t.Context(), ns, metav1.CreateOptions{}); err != nil {
 		return "", err
 	}

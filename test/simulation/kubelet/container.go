@@ -147,7 +147,7 @@ func (m *podState) currentPhase() corev1.PodPhase {
 	case m.ended:
 		return m.phase
 	case m.unknown:
-		return corev1.PodUnknown
+		return corev1.PodUnknown //nolint:staticcheck // the API still accepts this phase, so the controller must handle it
 	}
 	for _, c := range m.main {
 		if c.waiting() {

@@ -64,7 +64,7 @@ func runPod(t *testing.T, fault kubelet.PodFault, lasts time.Duration, do func(a
 }
 
 func podOf(steps [][]string) *corev1.Pod {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "p"}}
+	pod := &corev1.Pod{Namespace: "default", Name: "p"}
 	for i, words := range steps {
 		args := []string{"-termination_path", "x", "-results", "colour", "-entrypoint", "sim", "--"}
 		if i > 0 {
@@ -253,14 +253,14 @@ func TestDeletingPendingPodFailsItsUnstartedSteps(t *testing.T) {
 
 func TestPodIsUnschedulableUntilItsPVCExists(t *testing.T) {
 	pod := podOf([][]string{{}})
-	pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}}
+	pod.Spec.Volumes = []corev1.Volume{{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}
 	left, history := runPod(t, kubelet.PodFault{}, time.Minute, nil, pod)
 	if c := left.Status.Conditions[0]; c.Message != `0/1 nodes are available: persistentvolumeclaim "c" not found.` || c.Reason != "Unschedulable" {
 		t.Errorf("unexpected condition %+v; pod states: %s", c, history)
 	}
 	for _, class := range []string{"any", kubelet.FirstConsumer} {
 		_, history = runPod(t, kubelet.PodFault{}, time.Minute, func(user apiserver.Actor) {
-			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "c"}}
+			claim := &corev1.PersistentVolumeClaim{Namespace: "default", Name: "c"}
 			claim.Spec.StorageClassName = &class
 			if _, err := user.Create("persistentvolumeclaims", claim); err != nil {
 				t.Error(err)

@@ -43,7 +43,7 @@ func (k *Kubelet) nodeFor(m *podState, fault PodFault) string {
 }
 
 func (k *Kubelet) registerNode(name string) {
-	_, _ = k.actor.Create("nodes", &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
+	_, _ = k.actor.Create("nodes", &corev1.Node{Name: name})
 	k.setNodeReady(name, corev1.ConditionTrue)
 }
 

@@ -23,7 +23,7 @@ func started(t *testing.T) *Cluster {
 
 func TestHTTPClientCanReadFromTheSimulatedServer(t *testing.T) {
 	c := started(t)
-	if _, err := c.Server.Actor("people").Create("configmaps", &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "a"}}); err != nil {
+	if _, err := c.Server.Actor("people").Create("configmaps", &corev1.ConfigMap{Namespace: "ci", Name: "a"}); err != nil {
 		t.Fatal(err)
 	}
 	asked, err := http.NewRequestWithContext(t.Context(), http.MethodGet, c.Host+"/api/v1/namespaces/ci/configmaps/a", nil)

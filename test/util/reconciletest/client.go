@@ -36,7 +36,7 @@ func CoreClient(server http.RoundTripper) *typedcorev1.CoreV1Client {
 }
 
 func restConfig(server http.RoundTripper) *rest.Config {
-	return &rest.Config{Host: "http://api.invalid", Transport: server, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}}
+	return &rest.Config{Host: "http://api.invalid", Transport: server, QPS: -1, ContentType: runtime.ContentTypeJSON}
 }
 
 // A Stub records requests and gives them all the same response. Tests use it to check exactly what an API client sends.

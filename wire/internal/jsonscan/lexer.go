@@ -19,7 +19,7 @@ type Lexer struct {
 }
 
 // NewLexer returns a Lexer for input that is completely in memory.
-func NewLexer(data []byte) Lexer { return Lexer{Buffer: input.Buffer{Data: data}} }
+func NewLexer(data []byte) Lexer { return Lexer{Data: data} }
 
 // rejectWrongType skips a value of the wrong type and marks the current object invalid.
 func (l *Lexer) rejectWrongType(expectedType string) {

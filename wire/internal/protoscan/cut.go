@@ -56,7 +56,7 @@ func (c *Cutter) collectNestedMessageEdits(from, to int, s messageType, activePa
 	w := messageReader{data: c.data, pos: from, end: to}
 	body := w.readBytes()
 	editIndex := len(c.edits)
-	c.edits = append(c.edits, byteEdit{Range: input.Range{From: from, To: body.From}})
+	c.edits = append(c.edits, byteEdit{From: from, To: body.From})
 	bytesSaved = c.collectFieldEdits(body, s, activePaths, pathDepth)
 	if bytesSaved == 0 {
 		c.edits = c.edits[:editIndex]

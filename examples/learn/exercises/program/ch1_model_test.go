@@ -31,7 +31,7 @@ type reflectorModel struct {
 }
 
 func (s *scenario) newReflectorModel(random *rand.Rand) *reflectorModel {
-	m := &reflectorModel{scenario: s, random: random, source: s.newSource(), store: &recordingStore{callLog: callLog{s: s}}, last: "Run was called"}
+	m := &reflectorModel{scenario: s, random: random, source: s.newSource(), store: &recordingStore{s: s}, last: "Run was called"}
 	s.Printf(startsOver)
 	m.running = s.run((&program.Reflector{Source: m.source, Store: m.store}).Run)
 	return m
@@ -112,7 +112,7 @@ func (m *reflectorModel) open(events int) *scriptedWatch {
 		kind, pod := pick(m.random, watch.Added, watch.Modified, watch.Deleted, watch.Bookmark), m.pod(pick(m.random, "web", "job"), m.version)
 		switch kind {
 		case watch.Bookmark:
-			pod = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{ResourceVersion: pod.ResourceVersion}}
+			pod = &corev1.Pod{ResourceVersion: pod.ResourceVersion}
 		case watch.Deleted:
 			m.calls = append(m.calls, "Add(deleted "+describe(pod)+")")
 		default:

@@ -118,7 +118,7 @@ func (r *recordingStore) Replace(objects []program.Object) {
 // startReflector creates a pod named "web", and then starts the learner's reflector.
 func (s *scenario) startReflector() (*recordingStore, *background) {
 	s.Create("web")
-	store := &recordingStore{callLog: callLog{s: s}}
+	store := &recordingStore{s: s}
 	reflector := &program.Reflector{Source: s.pods(), Store: store}
 	running := s.run(reflector.Run)
 	s.requiref(slices.Index(store.take(), "Replace([web:v1])") == 0,
@@ -134,7 +134,7 @@ func TestChapter1(t *testing.T) {
 		s.setTemplate("unrelated", "") // this write makes the list's resourceVersion newer than that of any pod
 		version := s.Server.Version()
 		release := s.Hold("watch pods")
-		store := &recordingStore{callLog: callLog{s: s}}
+		store := &recordingStore{s: s}
 		s.run((&program.Reflector{Source: s.pods(), Store: store}).Run)
 		store.take()
 		s.requiref(s.Count("program: watches") > 0, "your reflector listed, but did not start a watch.")

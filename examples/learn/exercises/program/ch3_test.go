@@ -22,7 +22,7 @@ type testInformer struct {
 }
 
 func (s *scenario) newInformer() *testInformer {
-	i := &testInformer{callLog: callLog{s: s}}
+	i := &testInformer{s: s}
 	i.Informer = program.NewInformer(s.pods(), i.transform, i.handle)
 	return i
 }

@@ -46,7 +46,7 @@ func (c *Controller) syncBadge(ctx context.Context, pod *corev1.Pod, text string
 	badge, cached := c.ConfigMaps.Cache.Get(pod.Namespace + "/" + name).(*corev1.ConfigMap)
 	switch {
 	case !cached:
-		badge = &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{TextKey: text}}
+		badge = &corev1.ConfigMap{Name: name, Data: map[string]string{TextKey: text}}
 		badge.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID, Controller: new(true)}}
 		_, err := api.Create(ctx, badge, metav1.CreateOptions{})
 		return err

@@ -251,8 +251,8 @@ func (s *scenario) createConfigMap(name, text string, owners ...metav1.OwnerRefe
 	}
 	s.Printf("%s", event)
 	must(s.Server.Actor("user").Create("configmaps", &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: keyOf(name).Namespace, Name: keyOf(name).Name, OwnerReferences: owners},
-		Data:       map[string]string{program.TextKey: text},
+		Namespace: keyOf(name).Namespace, Name: keyOf(name).Name, OwnerReferences: owners,
+		Data: map[string]string{program.TextKey: text},
 	}))
 }
 

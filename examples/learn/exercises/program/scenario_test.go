@@ -264,8 +264,8 @@ func must(_ *apiserver.Object, err error) { lab.Check(err) }
 
 func newPod(name, image string) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: keyOf(name).Namespace, Name: keyOf(name).Name},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: image}}},
+		Namespace: keyOf(name).Namespace, Name: keyOf(name).Name,
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: image}}},
 	}
 }
 

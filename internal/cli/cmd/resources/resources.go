@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
@@ -41,7 +41,7 @@ func New(streams command.Streams) *cobra.Command {
 				return command.Usagef("name one pipeline, or one of its runs; millrace list shows the runs")
 			}
 			name := strings.TrimPrefix(strings.TrimPrefix(args[0], "pipelinerun/"), "pipeline/")
-			if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
+			if name == "" || len(content.IsLabelValue(name)) > 0 {
 				return command.Usagef("%q is not the name of a pipeline or a PipelineRun; %s", args[0], elsewhere)
 			}
 			client, err := target.ConnectToProject(c.Context(), streams, false)

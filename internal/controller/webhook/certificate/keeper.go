@@ -210,7 +210,7 @@ func mergeCAs(older, trusted []*x509.Certificate) []*x509.Certificate {
 func (k *Keeper) writeSecret(ctx context.Context, secret *corev1.Secret, c certState) (err error) {
 	create := secret == nil
 	if create {
-		secret = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: k.cfg.SecretName}, Type: corev1.SecretTypeTLS}
+		secret = &corev1.Secret{Name: k.cfg.SecretName, Type: corev1.SecretTypeTLS}
 	}
 	if err := c.writeTo(secret); err != nil {
 		return fmt.Errorf("write Secret %s: %w", k.cfg.SecretName, err)

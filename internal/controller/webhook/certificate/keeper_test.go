@@ -196,7 +196,7 @@ func (c certState) secretWithOtherCA(t *testing.T) *corev1.Secret {
 	must(t, err)
 	serving, err := issueServingCert(signer, c.servingCert.cert.NotBefore, cfg)
 	must(t, err)
-	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secret}, Type: corev1.SecretTypeTLS}
+	s := &corev1.Secret{Namespace: namespace, Name: secret, Type: corev1.SecretTypeTLS}
 	must(t, certState{[]*x509.Certificate{signer.cert}, signer, serving, c.publishedAt}.writeTo(s))
 	return s
 }

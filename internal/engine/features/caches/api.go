@@ -32,7 +32,7 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	annotations := collect.Merged(inherited, p.Run.Annotations)
 	listed, err := cachespec.Parse(annotations[crds.AnnotationCache])
 	if err != nil {
-		p.Notes.Put([]cache{{Use: buildcache.Use{Job: cachespec.Job{Name: crds.AnnotationCache}}, Problem: err}})
+		p.Notes.Put([]cache{{Name: crds.AnnotationCache, Problem: err}})
 	}
 	task, inPipeline := p.Run.Labels[crds.LabelPipelineTask]
 	listed = slices.DeleteFunc(listed, func(c cachespec.Cache) bool { return inPipeline && !c.AppliesTo(task) })

@@ -22,8 +22,8 @@ func TestCachesShareTheLimitsOfTheirVolumesAndPod(t *testing.T) {
 	in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{Features: []pod.Feature{TaskRuns(nil, nil).Pod}}}
 	var all []cache
 	for _, dir := range []string{"/disk/a", "/disk/b", "/memory", "/pvc/a", "/own"} {
-		c := cache{Dir: dir}
-		c.Name = dir
+		c := cache{Dir: dir,
+			Name: dir}
 		all = append(all, c)
 	}
 	in.Notes.Put(all)

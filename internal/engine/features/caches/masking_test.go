@@ -25,8 +25,8 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
 	describe := func(masked bool) (parts []string) {
 		in := pod.Input{Run: run, Spec: run.Spec.TaskSpec}
 		in.Config = pod.Config{MaskSecrets: &masked, Features: []pod.Feature{masking.TaskRuns().Pod, TaskRuns(nil, masking.Scan).Pod}}
-		only := cache{Dir: "/c"}
-		only.Name = "c"
+		only := cache{Dir: "/c",
+			Name: "c"}
 		in.Notes.Put([]cache{only})
 		c := fixture.Must(pod.Build(in)).Pod.Spec.Containers[2]
 		var flags []string

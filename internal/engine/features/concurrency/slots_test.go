@@ -208,7 +208,7 @@ func TestCopiedTaskRunWithoutOwnerReferenceDoesNotBlockTheNextQueuedRun(t *testi
 func TestNoQueuedRunStartsWhileThePodCacheIsStale(t *testing.T) {
 	withFixture(t, func(r *fixture) {
 		r.create("a", "1", crds.ConcurrencyQueue)
-		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "uncached", ResourceVersion: "99"}}}
+		r.listedPods = []*corev1.Pod{{Name: "uncached", ResourceVersion: "99"}}
 		r.admit("a", "")
 		r.listedPods = nil
 		r.admit("a", "a")
@@ -222,7 +222,7 @@ func TestQueuedRunWaitsForADeletedRunsPodThatIsNotYetCached(t *testing.T) {
 		r.runs["a"].Status.TaskSpec = &crds.TaskSpec{}
 		r.set("a", corev1.ConditionUnknown, "Running")
 		r.admit("b", "")
-		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
+		r.listedPods = []*corev1.Pod{{Name: "a-pod", ResourceVersion: "99"}}
 		r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"])
 		r.admit("b", "")
 		r.listedPods = nil
@@ -237,7 +237,7 @@ func TestPodOfADeletedRunBlocksTheNextRunEvenIfThePodIsNotCached(t *testing.T) {
 		r.admit("a", "a")
 		r.runs["a"].Status.TaskSpec = &crds.TaskSpec{}
 		r.set("a", corev1.ConditionUnknown, "Running")
-		r.listedPods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
+		r.listedPods = []*corev1.Pod{{Name: "a-pod", ResourceVersion: "99"}}
 		r.apply(r.cache, r.handler, fifo.Deleted, r.runs["a"])
 		r.create("b", "1", crds.ConcurrencyQueue)
 		r.admit("b", "")
@@ -255,7 +255,7 @@ func TestPodsAreListedAgainIfTheActiveRunIsDeletedDuringTheList(t *testing.T) {
 		if _, err := r.syncCaches(r.t.Context(), group); err != nil {
 			r.t.Fatal(err)
 		}
-		r.afterPodList, r.listedPods = nil, []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Name: "a-pod", ResourceVersion: "99"}}}
+		r.afterPodList, r.listedPods = nil, []*corev1.Pod{{Name: "a-pod", ResourceVersion: "99"}}
 		r.admit("b", "")
 	})
 }

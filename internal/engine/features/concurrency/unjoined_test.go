@@ -73,7 +73,7 @@ func TestWaitingRunStartsOnceAnOlderRunTurnsOutNotToBeInItsConcurrencyGroup(t *t
 
 func TestRunWithUnresolvedTaskBlocksOnlyConcurrencyGroupsThatItMightJoin(t *testing.T) {
 	env := func(value string) crds.Params { return crds.Params{{Name: "env", Value: crds.NewString(value)}} }
-	remote := &crds.TaskRef{ResolverRef: crds.ResolverRef{Resolver: "git"}}
+	remote := &crds.TaskRef{Resolver: "git"}
 	for name, c := range map[string]struct {
 		group    string
 		spec     crds.TaskRunSpec

@@ -65,7 +65,7 @@ func findSecrets(d *pod.Draft, c corev1.Container, passed []string) (a pod.StepA
 			continue
 		}
 		mount.Name, mount.MountPath = maskStateVolume+"-public-"+strconv.Itoa(i), path.Join(publicFilesDir, strconv.Itoa(len(paths)))
-		a.Volumes = pod.AppendNew(a.Volumes, corev1.Volume{Name: mount.Name, VolumeSource: corev1.VolumeSource{Projected: public}})
+		a.Volumes = pod.AppendNew(a.Volumes, corev1.Volume{Name: mount.Name, Projected: public})
 		a.Mounts = append(a.Mounts, mount)
 		args = append(args, "-public="+dir+"="+mount.MountPath)
 	}

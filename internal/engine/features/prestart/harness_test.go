@@ -128,7 +128,7 @@ type harness struct {
 func withFixture(t *testing.T, test func(*harness)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := &harness{t: t, run: &crds.PipelineRun{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "run", UID: "run-uid"}}}
+		r := &harness{t: t, run: &crds.PipelineRun{Namespace: "ci", Name: "run", UID: "run-uid"}}
 		r.Manager = New(Parts{
 			Pods: indexer.New("pods"), TaskRuns: indexer.New("taskruns"), PipelineRuns: indexer.New("pipelineruns"),
 			TaskRunQueue: loggingQueue{r}, PipelineRunQueue: loggingQueue{r}, Client: r,
@@ -167,7 +167,7 @@ func (r *harness) cache(event fifo.DeltaType, object metav1.Object) indexer.Chan
 	cache, format, facets, raw := r.parts.TaskRuns, wire.JSON, []wire.Facet{r.caches.runStatus, r.caches.runReason}, must(json.Marshal(object))
 	switch object := object.(type) {
 	case *corev1.Pod:
-		envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: must(object.Marshal())}
+		envelope := runtime.Unknown{APIVersion: "v1", Kind: "Pod", Raw: must(object.Marshal())}
 		cache, format, facets, raw = r.parts.Pods, wire.Protobuf, PodFacets(), append([]byte("k8s\x00"), must(envelope.Marshal())...)
 	case *crds.PipelineRun:
 		cache = r.parts.PipelineRuns

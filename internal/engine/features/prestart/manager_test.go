@@ -289,7 +289,7 @@ func TestPodIsNotPrestartedIfItCanPreemptOthersOrHasSchedulingGates(t *testing.T
 func TestPodIsNotPrestartedIfAChangeToItsInputsCouldGoUnnoticed(t *testing.T) {
 	const rejected = `task "b" is not prestarted, because a change to its inputs could go unnoticed: `
 	image := func(name string) option { return func(p *corev1.Pod) { p.Spec.Containers[0].Image = name } }
-	csi := corev1.Volume{Name: "vault", VolumeSource: corev1.VolumeSource{CSI: &corev1.CSIVolumeSource{}}}
+	csi := corev1.Volume{Name: "vault", CSI: &corev1.CSIVolumeSource{}}
 	for _, tc := range []struct {
 		admission option
 		want      string

@@ -31,7 +31,7 @@ func podAfterPush(step, push int32, pushMessage string) *corev1.Pod {
 func complete(run *crds.TaskRun, pod *corev1.Pod) (crds.TaskRunStatus, crds.Condition) {
 	var out planner.Outcome
 	out.Status, out.Condition = status.Completed(run, crds.TaskRunStatus{}, pod, nil, nil)
-	reportPush(&planner.Planner{Observation: planner.Observation{Run: run, PodLookup: planner.PodLookup{Pod: pod}}}, &out)
+	reportPush(&planner.Planner{Run: run, Pod: pod}, &out)
 	return out.Status, out.Condition
 }
 

@@ -114,7 +114,7 @@ func withSigningDisabled(p *planner.Planner, next planner.Plan) planner.Plan {
 
 // claimsByWorkspace returns the PVC behind each workspace of a run that has started.
 func claimsByWorkspace(run *crds.PipelineRun, config *planner.Config) (map[string]string, *failure.Failure) {
-	p := &planner.Planner{Observation: planner.Observation{Run: run}, Config: config}
+	p := &planner.Planner{Run: run, Config: config}
 	if f := p.LoadPipeline(run.Status.PipelineSpec); f != nil {
 		return nil, f
 	}

@@ -203,8 +203,8 @@ func (r loader) verifyCopiedPipeline(ctx context.Context, copied rerunplan.Sourc
 		return nil
 	}
 	raw, err := json.Marshal(crds.Pipeline{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipeline},
-		ObjectMeta: metav1.ObjectMeta{Name: copied.Pipeline.Name}, Spec: copied.Pipeline.Spec,
+		APIVersion: crds.APIVersion, Kind: crds.KindPipeline,
+		Name: copied.Pipeline.Name, Spec: copied.Pipeline.Spec,
 	})
 	if err != nil {
 		return err

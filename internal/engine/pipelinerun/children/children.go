@@ -88,7 +88,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	v := b.scope.ForTask(t).Marked()
 	override := b.mergedRunSpec(t.Name)
 	tr := &crds.TaskRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindTaskRun},
+		APIVersion: crds.APIVersion, Kind: crds.KindTaskRun,
 		ObjectMeta: b.childMetadata(req, override, crds.KindTaskRun),
 		Spec: crds.TaskRunSpec{
 			Params:             matrix.ChildParams(v, t.PipelineTask, req.Combination),
@@ -146,7 +146,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 	v := b.scope.ForTask(t).Marked()
 	override := b.mergedRunSpec(t.Name)
 	cr := &crds.CustomRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun},
+		APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun,
 		ObjectMeta: b.childMetadata(req, override, crds.KindCustomRun),
 		Spec: crds.CustomRunSpec{
 			Params:             matrix.ChildParams(v, t.PipelineTask, req.Combination),
@@ -182,7 +182,7 @@ func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	v := b.scope.ForTask(t).Marked()
 	override := b.mergedRunSpec(t.Name)
 	pr := &crds.PipelineRun{
-		TypeMeta:   metav1.TypeMeta{APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun},
+		APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun,
 		ObjectMeta: b.childMetadata(req, override, crds.KindPipelineRun),
 		Spec: crds.PipelineRunSpec{
 			Params:          matrix.ChildParams(v, t.PipelineTask, req.Combination),

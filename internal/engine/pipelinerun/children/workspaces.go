@@ -36,13 +36,11 @@ func Claims(run *crds.PipelineRun) (claims []*corev1.PersistentVolumeClaim) {
 			continue
 		}
 		claims = append(claims, &corev1.PersistentVolumeClaim{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: run.Namespace, Name: TemplateClaimName(run, b),
-				Labels: template.Labels, Annotations: template.Annotations, Finalizers: template.Finalizers,
-				OwnerReferences: []metav1.OwnerReference{runinfo.OwnerReference(run)},
-			},
-			Spec: template.Spec,
+			APIVersion: "v1", Kind: "PersistentVolumeClaim",
+			Namespace: run.Namespace, Name: TemplateClaimName(run, b),
+			Labels: template.Labels, Annotations: template.Annotations, Finalizers: template.Finalizers,
+			OwnerReferences: []metav1.OwnerReference{runinfo.OwnerReference(run)},
+			Spec:            template.Spec,
 		})
 	}
 	return claims

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
@@ -279,7 +279,7 @@ func (p *Planner) InheritedMetadata() PatchMetadata {
 			patch.Labels[name] = value
 		}
 	}
-	if name := pipelineLabel(p.Run, p.Pipeline); p.Run.Labels[crds.LabelPipeline] != name && len(utilvalidation.IsValidLabelValue(name)) == 0 {
+	if name := pipelineLabel(p.Run, p.Pipeline); p.Run.Labels[crds.LabelPipeline] != name && len(content.IsLabelValue(name)) == 0 {
 		patch.Labels[crds.LabelPipeline] = name
 	}
 	return patch

@@ -18,7 +18,7 @@ func TestRetryArchivesAttemptStatus(t *testing.T) {
 		run.Status.TaskSpec = run.Spec.TaskSpec
 		run.Status.Provenance = &crds.Provenance{FeatureFlags: map[string]any{"a": true}}
 		run.Status.RetriesStatus = []crds.TaskRunStatus{{PodName: "first"}}
-		pl := newPlanner(Observation{Run: run, PodLookup: PodLookup{PodFromServer: true}}, time.Time{})
+		pl := newPlanner(Observation{Run: run, PodFromServer: true}, time.Time{})
 		p := pl.retryAttempt(run.Status, status.Failed(crds.TaskRunReasonStepFailed, "x"))
 		runStatus := p.Actions[0].(PatchStatus).Status
 		if n := len(runStatus.RetriesStatus); n != 2 || runStatus.TaskSpec == nil || runStatus.Provenance == nil {

@@ -21,10 +21,10 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 		f.Add(key, "", "y", "\x00/é")
 	}
 	f.Fuzz(func(t *testing.T, key, value, other, text string) {
-		run := &crds.TaskRun{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "run", UID: "u",
-			Labels: map[string]string{key: value}, Annotations: map[string]string{other: text}}}
-		task := &crds.Task{ObjectMeta: metav1.ObjectMeta{Name: "task", Labels: map[string]string{key: text, other: value},
-			Annotations: map[string]string{key: value, other: value}}}
+		run := &crds.TaskRun{Namespace: "n", Name: "run", UID: "u",
+			Labels: map[string]string{key: value}, Annotations: map[string]string{other: text}}
+		task := &crds.Task{Name: "task", Labels: map[string]string{key: text, other: value},
+			Annotations: map[string]string{key: value, other: value}}
 		run.Spec.TaskRef = &crds.TaskRef{Name: "task"}
 
 		built, err := pod.Build(pod.Input{Run: run, Spec: &crds.TaskSpec{Steps: []crds.Step{{Script: "x"}}}, Config: pod.Config{Release: "abcdef0"}})
@@ -43,7 +43,7 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 			t.Error("the pod inherited kubectl's last-applied-configuration")
 		}
 		before := run.DeepCopy() // DeepCopy is promoted from ObjectMeta, so it copies only the metadata
-		if taken := inheritedMetadata(&Observation{Run: run, Definitions: Definitions{Task: task}}, pod.Config{}); taken != nil {
+		if taken := inheritedMetadata(&Observation{Run: run, Task: task}, pod.Config{}); taken != nil {
 			for k := range taken.Labels {
 				if _, own := before.Labels[k]; own && k != crds.LabelTask {
 					t.Errorf("the Task's label %q takes the place of the run's", k)
@@ -59,8 +59,8 @@ func FuzzLabelsAndAnnotations(f *testing.F) {
 			t.Errorf("the run was changed: %s", diff)
 		}
 		yes := true
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: "run-pod", Labels: run.Labels, Annotations: run.Annotations,
-			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: types.UID(text), Controller: &yes}}}}
+		pod := &corev1.Pod{Namespace: "n", Name: "run-pod", Labels: run.Labels, Annotations: run.Annotations,
+			OwnerReferences: []metav1.OwnerReference{{Kind: crds.KindTaskRun, Name: "run", UID: types.UID(text), Controller: &yes}}}
 		if is := podOwnership(pod, run) == ownedByRun; is != (text == "u") {
 			t.Errorf("a pod of the run with UID %q is taken for ours: %t", text, is)
 		}

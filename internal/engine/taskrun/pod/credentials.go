@@ -37,9 +37,8 @@ const (
 func (b podBuilder) credentialVolumes() []corev1.Volume {
 	var volumes []corev1.Volume
 	for _, c := range b.Credentials {
-		volumes = append(volumes, corev1.Volume{Name: secretVolumeName(c.Secret), VolumeSource: corev1.VolumeSource{
-			Secret: &corev1.SecretVolumeSource{SecretName: c.Secret},
-		}})
+		volumes = append(volumes, corev1.Volume{Name: secretVolumeName(c.Secret),
+			Secret: &corev1.SecretVolumeSource{SecretName: c.Secret}})
 	}
 	if !b.Config.DisableCredentials {
 		for i := range b.Spec.Steps {

@@ -16,7 +16,7 @@ func FuzzSecretAnnotations(f *testing.F) {
 	f.Add("tekton.dev/git-", "$(HOME)$$", "tekton.dev/git-1", "-x", "kubernetes.io/ssh-auth")
 	f.Add("a", "b", "c", "d", "kubernetes.io/dockercfg")
 	f.Fuzz(func(t *testing.T, key, value, other, text, kind string) {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "s", Annotations: map[string]string{key: value, other: text}},
+		secret := &corev1.Secret{Name: "s", Annotations: map[string]string{key: value, other: text},
 			Type: corev1.SecretType(kind)}
 		flags := mounted.LoginFlags(secret)
 		if len(flags)%2 != 0 {

@@ -51,13 +51,13 @@ func withinPipelinesSCC(context *corev1.SecurityContext) *corev1.SecurityContext
 func trustClusterCAs(pod *corev1.PodSpec, c *corev1.Container) {
 	bundle := func(configMap, key string) corev1.VolumeProjection {
 		return corev1.VolumeProjection{ConfigMap: &corev1.ConfigMapProjection{
-			LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, Items: []corev1.KeyToPath{{Key: key, Path: key}}, Optional: new(true),
+			Name: configMap, Items: []corev1.KeyToPath{{Key: key, Path: key}}, Optional: new(true),
 		}}
 	}
 	pod.Volumes = slices.DeleteFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == ClusterCAVolume }) // another container may have added it
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: ClusterCAVolume, VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: ClusterCAVolume, Projected: &corev1.ProjectedVolumeSource{
 		Sources: []corev1.VolumeProjection{bundle("config-trusted-cabundle", "ca-bundle.crt"), bundle("config-service-cabundle", "service-ca.crt")},
-	}}})
+	}})
 	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: ClusterCAVolume, MountPath: clusterCADir, ReadOnly: true})
 	c.Env = append(c.Env, corev1.EnvVar{Name: "SSL_CERT_DIR", Value: clusterCADir}) // Go trusts these CAs in addition to the image's CA bundle
 }

@@ -171,7 +171,7 @@ func substituteTemplate(params variables.Set, written crds.PodTemplate) (crds.Po
 
 // assemblePod merges the draft and the additions into a pod. Every step must already have a command or a script.
 func (b podBuilder) assemblePod(inputs resolvedPodInputs, d *Draft, additions []Addition) (*corev1.Pod, *failure.Error) {
-	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: b.objectMeta(), Spec: b.podSpec(inputs.template)}
+	pod := &corev1.Pod{APIVersion: "v1", Kind: "Pod", ObjectMeta: b.objectMeta(), Spec: b.podSpec(inputs.template)}
 	added, steps := merge(additions), d.Steps
 	native, regular := splitSidecars(d.SidecarContainers, added.Sidecars)
 	added.annotate(pod.Annotations)

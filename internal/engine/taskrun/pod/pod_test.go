@@ -54,7 +54,7 @@ taskSpec:
 		{Name: "FIRST", Value: "template"},
 		{Name: "FIELD", Value: "step"},
 		{Name: "SECRET",
-			ValueFrom: from(corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "c"},
+			ValueFrom: from(corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{Name: "c",
 				Key: "k"}})},
 		{Name: "PLAIN", ValueFrom: from(corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.uid"}})},
 	}

@@ -180,7 +180,7 @@ func (b podBuilder) waitsForReadyAnnotation() bool {
 func AnnotationVolume(name, file, annotation string) corev1.Volume {
 	ref := &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['" + annotation + "']"}
 	source := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{Path: file, FieldRef: ref}}}
-	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{DownwardAPI: source}}
+	return corev1.Volume{Name: name, DownwardAPI: source}
 }
 
 // IsInitSystem reports whether a program must be its container's first process.

@@ -94,7 +94,7 @@ func (b podBuilder) internalVolumes() []corev1.Volume {
 
 // EmptyDir returns an emptyDir volume.
 func EmptyDir(name string) corev1.Volume {
-	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}
+	return corev1.Volume{Name: name, EmptyDir: &corev1.EmptyDirVolumeSource{}}
 }
 
 func findDuplicateVolumeName(volumes []corev1.Volume) string {

@@ -39,8 +39,8 @@ func LoggedMessages(pod *corev1.Pod) map[string]*corev1.ContainerStateTerminated
 // RestoreMessage sets state.Message to the last termination message in the step's log. If the log has none, state is
 // unchanged, and the run fails as it does for a truncated message.
 func RestoreMessage(state *corev1.ContainerStateTerminated, log []byte) {
-	if i := bytes.LastIndex(log, []byte(loggedMessagePrefix)); i >= 0 {
-		message, _, _ := bytes.Cut(log[i+len(loggedMessagePrefix):], []byte("\n"))
+	if _, after, ok := bytes.CutLast(log, []byte(loggedMessagePrefix)); ok {
+		message, _, _ := bytes.Cut(after, []byte("\n"))
 		if key, encrypted := strings.CutPrefix(state.Message, messageInLog+" "); !encrypted {
 			state.Message = string(message)
 		} else if plain, err := logcipher.Decrypt(string(message), key); err == nil {

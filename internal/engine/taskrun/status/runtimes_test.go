@@ -11,12 +11,12 @@ import (
 
 func TestOnlyAMessageAboutTheImageVolumeIsAnImageVolumeFailure(t *testing.T) {
 	for message, want := range map[string]bool{
-		`Error response from daemon: invalid volume specification: ':/tekton/bin:ro'`:    true,
-		`failed to generate spec: failed to mkdir "": mkdir : no such file or directory`: true,
-		`failed to mount image volume: image not found`:                                  true,
-		`ImageVolumeMountFailed: mount storage: no space left on device`:                 true,
-		`mount image: get storage image status: layer not known`:                         true,
-		`mount.HostPath is empty`: true,
+		`Error response from daemon: invalid volume specification: ':/tekton/bin:ro'`:                        true,
+		`failed to generate spec: failed to mkdir "": mkdir : no such file or directory`:                     true,
+		`failed to mount image volume: image not found`:                                                      true,
+		`ImageVolumeMountFailed: mount storage: no space left on device`:                                     true,
+		`mount image: get storage image status: layer not known`:                                             true,
+		`mount.HostPath is empty`:                                                                            true,
 		"container create failed: mount `overlay` to `tekton/bin`: No such device":                           true,
 		"container create failed: mount `/var/lib/kubelet/pods/1/volumes/v` to `etc/group`: Not a directory": false,
 		"container create failed: chdir to `/workspace/link`: No such file or directory":                     false,

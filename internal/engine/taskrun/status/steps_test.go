@@ -12,8 +12,8 @@ import (
 
 // After a restart, the cached pod can be older than the step states already stored in the TaskRun.
 func TestTerminatedStepStateSurvivesStalePod(t *testing.T) {
-	ended := crds.StepState{Name: "first", Container: "step-first"}
-	ended.Terminated = &corev1.ContainerStateTerminated{ExitCode: 0, Reason: "Completed"}
+	ended := crds.StepState{Name: "first", Container: "step-first",
+		Terminated: &corev1.ContainerStateTerminated{ExitCode: 0, Reason: "Completed"}}
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	for name, seen := range map[string][]corev1.ContainerStatus{
 		"not yet reported": nil,

@@ -14,7 +14,7 @@ import (
 func podWithInitializer(state corev1.ContainerState) *corev1.Pod {
 	return &corev1.Pod{
 		Spec: corev1.PodSpec{
-			Volumes:        []corev1.Volume{{Name: layout.BinVolume, VolumeSource: corev1.VolumeSource{Image: &corev1.ImageVolumeSource{}}}},
+			Volumes:        []corev1.Volume{{Name: layout.BinVolume, Image: &corev1.ImageVolumeSource{}}},
 			InitContainers: []corev1.Container{{Name: layout.WorkingDirInitializer, Image: "typo"}},
 			Containers:     []corev1.Container{{Name: "step-clone", Image: "git"}, {Name: "step-build", Image: "typo"}},
 		},

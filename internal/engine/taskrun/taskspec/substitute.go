@@ -28,7 +28,7 @@ func substituteTask(run *crds.TaskRun, task *crds.Task, actions Actions, c Confi
 	if task != nil {
 		spec, name = &task.Spec, cmp.Or(task.Name, name)
 	}
-	s := taskSubstituter{Passes: variables.Passes{Params: variables.New(), Others: contextVariables(run, name)}, stepActions: actions}
+	s := taskSubstituter{Params: variables.New(), Others: contextVariables(run, name), stepActions: actions}
 	s.Others.Budget = s.Params.Budget
 	if s.paramValues, err = paramValues(spec, marked.Params, s.Params.Budget); err != nil {
 		return nil, failure.Invalid("invalid input params for task %s: %v", name, err)

@@ -20,7 +20,7 @@ func TestTransferGetsTheRegistrySettings(t *testing.T) {
 		"-repository r.example/ci/team":                                         {WorkspacePlainHTTP: "none"},
 		"-repository r.example/ci/team -plain_http a.test -ca_certificates PEM": {WorkspacePlainHTTP: "a.test", RegistryCertificates: "PEM"},
 	} {
-		d := &pod.Draft{Input: pod.Input{Run: run, Config: config}}
+		d := &pod.Draft{Run: run, Config: config}
 		if got := strings.Join(Container(d, "r.example/ci/$(context.namespace)").Args, " "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -46,7 +46,7 @@ func TestTransferRunsAsRootOnlyWhereThePodShowsThatItMay(t *testing.T) {
 		"root without capabilities":    {steps: user + ", {runAsUser: 0, capabilities: {drop: [ALL]}}", want: asUser},
 		"root with the cluster's flag": {steps: root, config: pod.Config{SetSecurityContext: true}, want: "non-root user 65532, drops [ALL], adds []"},
 	} {
-		d := &pod.Draft{Input: pod.Input{Config: test.config}}
+		d := &pod.Draft{Config: test.config}
 		var contexts []*corev1.SecurityContext
 		fixture.Check(yaml.UnmarshalStrict([]byte("["+test.steps+"]"), &contexts))
 		fixture.Check(yaml.UnmarshalStrict([]byte(test.pod), &d.Template.SecurityContext))

@@ -137,14 +137,13 @@ func (w Set) volumesByName() map[string]corev1.Volume {
 	volumes := make(map[string]corev1.Volume, len(w.bindings))
 	claims := map[string]corev1.Volume{}
 	for _, b := range w.bindings {
-		volume := corev1.Volume{Name: cmp.Or(w.tektonVolumes[b.Name], volumeName(w.volumeSeed, b.Name)), VolumeSource: corev1.VolumeSource{
+		volume := corev1.Volume{Name: cmp.Or(w.tektonVolumes[b.Name], volumeName(w.volumeSeed, b.Name)),
 			PersistentVolumeClaim: b.PersistentVolumeClaim,
 			EmptyDir:              b.EmptyDir,
 			ConfigMap:             b.ConfigMap,
 			Secret:                b.Secret,
 			Projected:             b.Projected,
-			CSI:                   b.CSI,
-		}}
+			CSI:                   b.CSI}
 		if shared := w.Registry.Find(b.Name); shared != nil {
 			volume.Name = w.VolumeName(*shared)
 		}
@@ -202,12 +201,11 @@ func (w Set) Mounts(spec *crds.TaskSpec, usages []crds.WorkspaceUsage) []Mount {
 			continue
 		}
 		d, _ := w.findDeclaration(b.Name)
-		mounts = append(mounts, Mount{Workspace: b.Name, Listed: listed, VolumeMount: corev1.VolumeMount{
+		mounts = append(mounts, Mount{Workspace: b.Name, Listed: listed,
 			Name:      volumes[b.Name].Name,
 			MountPath: cmp.Or(usage.MountPath, d.Path()),
 			SubPath:   b.SubPath,
-			ReadOnly:  d.ReadOnly || b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ReadOnly,
-		}})
+			ReadOnly:  d.ReadOnly || b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ReadOnly})
 	}
 	return mounts
 }
@@ -315,13 +313,11 @@ func (w Set) Claims(run *crds.TaskRun) []*corev1.PersistentVolumeClaim {
 	for _, b := range w.bindings {
 		if template := b.VolumeClaimTemplate; template != nil {
 			claims = append(claims, &corev1.PersistentVolumeClaim{
-				TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: run.Namespace, Name: b.PersistentVolumeClaim.ClaimName,
-					Labels: template.Labels, Annotations: maps.Clone(template.Annotations), Finalizers: template.Finalizers,
-					OwnerReferences: []metav1.OwnerReference{layout.Owner(run)},
-				},
-				Spec: template.Spec,
+				APIVersion: "v1", Kind: "PersistentVolumeClaim",
+				Namespace: run.Namespace, Name: b.PersistentVolumeClaim.ClaimName,
+				Labels: template.Labels, Annotations: maps.Clone(template.Annotations), Finalizers: template.Finalizers,
+				OwnerReferences: []metav1.OwnerReference{layout.Owner(run)},
+				Spec:            template.Spec,
 			})
 		}
 	}
