@@ -95,7 +95,12 @@ func writeRegularFile(file, content string, flags int, mode os.FileMode) error {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	defer f.Close()
-	if err := f.Truncate(0); err != nil {
+	// Truncating an empty file would update its time after other steps have seen it, and checkWrites would miss their first changes.
+	info, err := f.Stat()
+	if err == nil && info.Size() > 0 {
+		err = f.Truncate(0)
+	}
+	if err != nil {
 		return err
 	}
 	if _, err := f.WriteString(content); err != nil {

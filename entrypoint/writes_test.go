@@ -54,6 +54,17 @@ func TestLastStepReportsWhetherAnyStepChangedAVolume(t *testing.T) {
 	}
 }
 
+// The first step starts as soon as the last marker exists. If the marker's time changed after that, the step's first writes would look older.
+func TestStartedMarkerKeepsTheTimeAtWhichItAppeared(t *testing.T) {
+	marker, appeared := filepath.Join(t.TempDir(), startedFile), time.Unix(1_000_000_000, 0)
+	must(t, os.WriteFile(marker, nil, 0o644))
+	must(t, os.Chtimes(marker, appeared, appeared))
+	must(t, overwriteFile(marker, ""))
+	info, err := os.Stat(marker)
+	must(t, err)
+	equal(t, "the marker's time", info.ModTime().Unix(), appeared.Unix())
+}
+
 func TestStepReportsNoWritesWhileAnEarlierStepMayRun(t *testing.T) {
 	p := podWithClone(t)
 	layout := []string{"-steps", "step-0,step-1,step-2"}
