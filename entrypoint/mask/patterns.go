@@ -151,10 +151,13 @@ func encodedForms(text string) []string {
 			forms = append(forms, encoded, strings.ReplaceAll(encoded, "%20", "+"))
 		}
 	}
-	plain := escapeJSON(text, func(rune) bool { return false })
-	ascii := escapeJSON(text, func(r rune) bool { return r > '~' })                                   // Python and jq -a
-	html := escapeJSON(text, func(r rune) bool { return strings.ContainsRune("<>&\u2028\u2029", r) }) // Go and kubectl
-	forms = append(forms, plain, ascii, html, strings.ReplaceAll(ascii, "/", `\/`))
+	// Some encoders escape the U+FFFD that replaces an invalid byte. Others, such as Go's since 1.27, write it as it is.
+	for _, text := range slices.Compact([]string{text, string([]rune(text))}) {
+		plain := escapeJSON(text, func(rune) bool { return false })
+		ascii := escapeJSON(text, func(r rune) bool { return r > '~' })                                   // Python and jq -a
+		html := escapeJSON(text, func(r rune) bool { return strings.ContainsRune("<>&\u2028\u2029", r) }) // Go and kubectl
+		forms = append(forms, plain, ascii, html, strings.ReplaceAll(ascii, "/", `\/`))
+	}
 	slices.Sort(forms)
 	return slices.Compact(forms)
 }

@@ -72,8 +72,12 @@ func leaksOf(value string) []string {
 	if err != nil {
 		panic(err)
 	}
+	escaped := string(quoted[1 : len(quoted)-1])
+	if !strings.Contains(value, "\uFFFD") {
+		escaped = strings.ReplaceAll(escaped, "\uFFFD", `\ufffd`) // how a program that was built before Go 1.27 writes an invalid byte
+	}
 	return []string{
-		value, url.QueryEscape(value), url.PathEscape(value), url.UserPassword("", value).String()[1:], string(quoted[1 : len(quoted)-1]),
+		escaped, value, url.QueryEscape(value), url.PathEscape(value), url.UserPassword("", value).String()[1:], string(quoted[1 : len(quoted)-1]),
 		base64.StdEncoding.EncodeToString([]byte(value)), base64.URLEncoding.EncodeToString([]byte(value)),
 		base64.StdEncoding.EncodeToString([]byte(value + "\n")), base64.StdEncoding.EncodeToString([]byte("user:" + value)),
 	}
