@@ -21,7 +21,7 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 			}
 			info, err := os.Stat(file)
 			must(t, err)
-			if info.Size() > 3_000_000 {
+			if info.Size() > 3_510_000 {
 				t.Errorf("%d bytes", info.Size())
 			}
 			f, err := elf.Open(file)

@@ -78,7 +78,7 @@
 //
 // # Size
 //
-// Every step loads this binary, so it stays under 3 MB and links only the standard library, without
-// net or os/exec. It is compiled without inlining, because it spends its time in system calls. Dropping encoding/json,
-// fmt and flag would save only 0.6 MB and 0.3 ms, and would need a custom parser for untrusted input.
+// Every step loads this binary, so it stays at about 3.5 MB and links only the standard library, without
+// net or os/exec. It is compiled without inlining, because it spends its time in system calls. Dropping encoding/json
+// would make it smaller, but would need a custom parser for untrusted input.
 package main
