@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -38,7 +39,8 @@ func New[T any](v *T) *T {
 func isBuiltIn(t reflect.Type) bool { return strings.HasPrefix(t.PkgPath(), "k8s.io/api/") }
 
 // Supports reports whether values of t can be copied. Interfaces, functions and channels cannot, nor can unexported pointers, slices and maps.
-// The types time.Time, resource.Quantity and runtime.RawExtension are supported anyway. So is map[string]any, but it must hold decoded JSON.
+// The types time.Time, resource.Quantity, metav1.FieldsV1 and runtime.RawExtension are supported anyway. So is map[string]any,
+// but it must hold decoded JSON.
 func Supports(t reflect.Type) bool { return copierFor(t) != nil }
 
 // A copier copies the values of one type.
@@ -123,6 +125,7 @@ func copierFor(t reflect.Type) *copier {
 // specialCopiers returns copiers for the types that reflection cannot copy, and for the most common map types, where reflection is slow.
 func specialCopiers() map[reflect.Type]*copier {
 	all := map[reflect.Type]*copier{reflect.TypeFor[time.Time](): {flat: true}, reflect.TypeFor[resource.Quantity](): {flat: true}}
+	addSpecial(all, func(f metav1.FieldsV1) metav1.FieldsV1 { return *f.DeepCopy() })
 	addSpecial(all, corev1.ResourceList.DeepCopy)
 	addSpecial(all, func(e runtime.RawExtension) runtime.RawExtension { return *e.DeepCopy() })
 	addSpecial(all, cloneJSONObject)

@@ -2,8 +2,10 @@ package deepcopy_test
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
+	"unique"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -51,12 +53,25 @@ func TestOutdatedGeneratedMethodIsNotUsed(t *testing.T) {
 	wantDisjoint(t, "", reflect.ValueOf(*deepcopy.New(&original)), reflect.ValueOf(original))
 }
 
+func TestChangingACopiedQuantityLeavesTheOriginal(t *testing.T) {
+	const large = "123456789012345678901" // needs a big.Int, which the copy shares
+	original := struct{ Size resource.Quantity }{resource.MustParse(large)}
+	copied := deepcopy.New(&original)
+	copied.Size.Add(resource.MustParse("1"))
+	copied.Size.Neg()
+	if got := original.Size.AsDec().String(); got != large {
+		t.Errorf("the original became %s", got)
+	}
+}
+
 func wantDisjoint(t *testing.T, path string, a, b reflect.Value) {
 	t.Helper()
 	mutable := false
 	switch a.Kind() {
 	case reflect.Struct:
-		for i := 0; i < a.NumField() && a.Type() != reflect.TypeFor[time.Time](); i++ {
+		// These types never change what their pointers refer to.
+		immutable := []reflect.Type{reflect.TypeFor[time.Time](), reflect.TypeFor[resource.Quantity](), reflect.TypeFor[unique.Handle[string]]()}
+		for i := 0; i < a.NumField() && !slices.Contains(immutable, a.Type()); i++ {
 			wantDisjoint(t, path+"."+a.Type().Field(i).Name, a.Field(i), b.Field(i))
 		}
 	case reflect.Pointer:
