@@ -867,7 +867,9 @@ spec:
                                         enum:
                                         - DataLoss
                                         - Degraded
+                                        - Healthy
                                         - Inaccessible
+                                        - Unknown
                                         minLength: 1
                                         type: string
                                     required:
@@ -892,8 +894,6 @@ spec:
                                 targetVolumeAttributesClassName:
                                   description: The volume is changing to this class.
                                   type: string
-                              required:
-                              - status
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             phase:

@@ -1010,6 +1010,15 @@ spec:
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
+                                      cgroupOptions:
+                                        properties:
+                                          mountMode:
+                                            enum:
+                                            - ReadOnly
+                                            - ReadWrite
+                                            type: string
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -1040,6 +1049,29 @@ spec:
                                         properties:
                                           localhostProfile:
                                             type: string
+                                          oci:
+                                            properties:
+                                              baseProfile:
+                                                properties:
+                                                  localhostProfile:
+                                                    type: string
+                                                  type:
+                                                    enum:
+                                                    - Localhost
+                                                    - RuntimeDefault
+                                                    minLength: 1
+                                                    type: string
+                                                required:
+                                                - type
+                                                type: object
+                                                x-kubernetes-preserve-unknown-fields: true
+                                              ref:
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - ref
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type:
                                             type: string
                                         required:
@@ -1437,6 +1469,15 @@ spec:
                                           type: array
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
+                                    cgroupOptions:
+                                      properties:
+                                        mountMode:
+                                          enum:
+                                          - ReadOnly
+                                          - ReadWrite
+                                          type: string
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     privileged:
                                       type: boolean
                                     procMount:
@@ -1467,6 +1508,29 @@ spec:
                                       properties:
                                         localhostProfile:
                                           type: string
+                                        oci:
+                                          properties:
+                                            baseProfile:
+                                              properties:
+                                                localhostProfile:
+                                                  type: string
+                                                type:
+                                                  enum:
+                                                  - Localhost
+                                                  - RuntimeDefault
+                                                  minLength: 1
+                                                  type: string
+                                              required:
+                                              - type
+                                              type: object
+                                              x-kubernetes-preserve-unknown-fields: true
+                                            ref:
+                                              minLength: 1
+                                              type: string
+                                          required:
+                                          - ref
+                                          type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type:
                                           type: string
                                       required:
@@ -1843,6 +1907,15 @@ spec:
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
+                                      cgroupOptions:
+                                        properties:
+                                          mountMode:
+                                            enum:
+                                            - ReadOnly
+                                            - ReadWrite
+                                            type: string
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -1873,6 +1946,29 @@ spec:
                                         properties:
                                           localhostProfile:
                                             type: string
+                                          oci:
+                                            properties:
+                                              baseProfile:
+                                                properties:
+                                                  localhostProfile:
+                                                    type: string
+                                                  type:
+                                                    enum:
+                                                    - Localhost
+                                                    - RuntimeDefault
+                                                    minLength: 1
+                                                    type: string
+                                                required:
+                                                - type
+                                                type: object
+                                                x-kubernetes-preserve-unknown-fields: true
+                                              ref:
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - ref
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type:
                                             type: string
                                         required:
@@ -2357,6 +2453,8 @@ spec:
                                         - spec
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
+                                    required:
+                                    - volumeClaimTemplate
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   fc:
@@ -2499,7 +2597,6 @@ spec:
                                         type: string
                                     required:
                                     - iqn
-                                    - lun
                                     - targetPortal
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
@@ -2827,8 +2924,8 @@ spec:
                                         type: string
                                     required:
                                     - gateway
-                                    - secretRef
                                     - system
+                                    - volumeName
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   secret:
@@ -2880,6 +2977,8 @@ spec:
                                         type: string
                                       volumeNamespace:
                                         type: string
+                                    required:
+                                    - volumeName
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   vsphereVolume:
@@ -3968,6 +4067,15 @@ spec:
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
+                                      cgroupOptions:
+                                        properties:
+                                          mountMode:
+                                            enum:
+                                            - ReadOnly
+                                            - ReadWrite
+                                            type: string
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -3998,6 +4106,29 @@ spec:
                                         properties:
                                           localhostProfile:
                                             type: string
+                                          oci:
+                                            properties:
+                                              baseProfile:
+                                                properties:
+                                                  localhostProfile:
+                                                    type: string
+                                                  type:
+                                                    enum:
+                                                    - Localhost
+                                                    - RuntimeDefault
+                                                    minLength: 1
+                                                    type: string
+                                                required:
+                                                - type
+                                                type: object
+                                                x-kubernetes-preserve-unknown-fields: true
+                                              ref:
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - ref
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type:
                                             type: string
                                         required:
@@ -4395,6 +4526,15 @@ spec:
                                           type: array
                                       type: object
                                       x-kubernetes-preserve-unknown-fields: true
+                                    cgroupOptions:
+                                      properties:
+                                        mountMode:
+                                          enum:
+                                          - ReadOnly
+                                          - ReadWrite
+                                          type: string
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     privileged:
                                       type: boolean
                                     procMount:
@@ -4425,6 +4565,29 @@ spec:
                                       properties:
                                         localhostProfile:
                                           type: string
+                                        oci:
+                                          properties:
+                                            baseProfile:
+                                              properties:
+                                                localhostProfile:
+                                                  type: string
+                                                type:
+                                                  enum:
+                                                  - Localhost
+                                                  - RuntimeDefault
+                                                  minLength: 1
+                                                  type: string
+                                              required:
+                                              - type
+                                              type: object
+                                              x-kubernetes-preserve-unknown-fields: true
+                                            ref:
+                                              minLength: 1
+                                              type: string
+                                          required:
+                                          - ref
+                                          type: object
+                                          x-kubernetes-preserve-unknown-fields: true
                                         type:
                                           type: string
                                       required:
@@ -4801,6 +4964,15 @@ spec:
                                             type: array
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
+                                      cgroupOptions:
+                                        properties:
+                                          mountMode:
+                                            enum:
+                                            - ReadOnly
+                                            - ReadWrite
+                                            type: string
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       privileged:
                                         type: boolean
                                       procMount:
@@ -4831,6 +5003,29 @@ spec:
                                         properties:
                                           localhostProfile:
                                             type: string
+                                          oci:
+                                            properties:
+                                              baseProfile:
+                                                properties:
+                                                  localhostProfile:
+                                                    type: string
+                                                  type:
+                                                    enum:
+                                                    - Localhost
+                                                    - RuntimeDefault
+                                                    minLength: 1
+                                                    type: string
+                                                required:
+                                                - type
+                                                type: object
+                                                x-kubernetes-preserve-unknown-fields: true
+                                              ref:
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - ref
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
                                           type:
                                             type: string
                                         required:
@@ -5315,6 +5510,8 @@ spec:
                                         - spec
                                         type: object
                                         x-kubernetes-preserve-unknown-fields: true
+                                    required:
+                                    - volumeClaimTemplate
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   fc:
@@ -5457,7 +5654,6 @@ spec:
                                         type: string
                                     required:
                                     - iqn
-                                    - lun
                                     - targetPortal
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
@@ -5785,8 +5981,8 @@ spec:
                                         type: string
                                     required:
                                     - gateway
-                                    - secretRef
                                     - system
+                                    - volumeName
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   secret:
@@ -5838,6 +6034,8 @@ spec:
                                         type: string
                                       volumeNamespace:
                                         type: string
+                                    required:
+                                    - volumeName
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   vsphereVolume:
@@ -6739,8 +6937,33 @@ spec:
                                   description: This names the node's profile for type
                                     Localhost.
                                   type: string
+                                oci:
+                                  description: This names a profile in a registry,
+                                    for the type OCI.
+                                  properties:
+                                    baseProfile:
+                                      properties:
+                                        localhostProfile:
+                                          type: string
+                                        type:
+                                          enum:
+                                          - Localhost
+                                          - RuntimeDefault
+                                          minLength: 1
+                                          type: string
+                                      required:
+                                      - type
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    ref:
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - ref
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type:
-                                  description: The type is Localhost, RuntimeDefault
+                                  description: The type is Localhost, OCI, RuntimeDefault
                                     or Unconfined.
                                   type: string
                               required:
@@ -7232,6 +7455,8 @@ spec:
                                     - spec
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                required:
+                                - volumeClaimTemplate
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
@@ -7383,7 +7608,6 @@ spec:
                                     type: string
                                 required:
                                 - iqn
-                                - lun
                                 - targetPortal
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
@@ -7720,8 +7944,8 @@ spec:
                                     type: string
                                 required:
                                 - gateway
-                                - secretRef
                                 - system
+                                - volumeName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
@@ -7775,6 +7999,8 @@ spec:
                                     type: string
                                   volumeNamespace:
                                     type: string
+                                required:
+                                - volumeName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
@@ -8591,8 +8817,37 @@ spec:
                                 description: This names the node's profile for type
                                   Localhost.
                                 type: string
+                              oci:
+                                description: This names a profile in a registry, for
+                                  the type OCI.
+                                properties:
+                                  baseProfile:
+                                    description: The runtime permits only what this
+                                      profile permits too.
+                                    properties:
+                                      localhostProfile:
+                                        type: string
+                                      type:
+                                        enum:
+                                        - Localhost
+                                        - RuntimeDefault
+                                        minLength: 1
+                                        type: string
+                                    required:
+                                    - type
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  ref:
+                                    description: This is the profile's reference,
+                                      with a digest.
+                                    minLength: 1
+                                    type: string
+                                required:
+                                - ref
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type:
-                                description: The type is Localhost, RuntimeDefault
+                                description: The type is Localhost, OCI, RuntimeDefault
                                   or Unconfined.
                                 type: string
                             required:
@@ -9135,6 +9390,8 @@ spec:
                                   - spec
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
+                              required:
+                              - volumeClaimTemplate
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             fc:
@@ -9329,7 +9586,6 @@ spec:
                                   type: string
                               required:
                               - iqn
-                              - lun
                               - targetPortal
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -9705,8 +9961,8 @@ spec:
                                   type: string
                               required:
                               - gateway
-                              - secretRef
                               - system
+                              - volumeName
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             secret:
@@ -9772,6 +10028,8 @@ spec:
                                 volumeNamespace:
                                   description: This is the volume's namespace.
                                   type: string
+                              required:
+                              - volumeName
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             vsphereVolume:
@@ -10453,7 +10711,9 @@ spec:
                                         enum:
                                         - DataLoss
                                         - Degraded
+                                        - Healthy
                                         - Inaccessible
+                                        - Unknown
                                         minLength: 1
                                         type: string
                                     required:
@@ -10478,8 +10738,6 @@ spec:
                                 targetVolumeAttributesClassName:
                                   description: The volume is changing to this class.
                                   type: string
-                              required:
-                              - status
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             phase:

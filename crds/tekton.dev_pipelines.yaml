@@ -1096,6 +1096,18 @@ spec:
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                  cgroupOptions:
+                                    description: This sets how the container's cgroup
+                                      is mounted.
+                                    properties:
+                                      mountMode:
+                                        description: The mode is ReadOnly or ReadWrite.
+                                        enum:
+                                        - ReadOnly
+                                        - ReadWrite
+                                        type: string
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: If true, the container has full access
                                       to the node.
@@ -1143,8 +1155,41 @@ spec:
                                         description: This names the node's profile
                                           for type Localhost.
                                         type: string
+                                      oci:
+                                        description: This names a profile in a registry,
+                                          for the type OCI.
+                                        properties:
+                                          baseProfile:
+                                            description: The runtime permits only
+                                              what this profile permits too.
+                                            properties:
+                                              localhostProfile:
+                                                description: This names the node's
+                                                  profile for type Localhost.
+                                                type: string
+                                              type:
+                                                description: The type is Localhost
+                                                  or RuntimeDefault.
+                                                enum:
+                                                - Localhost
+                                                - RuntimeDefault
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - type
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                          ref:
+                                            description: This is the profile's reference,
+                                              with a digest.
+                                            minLength: 1
+                                            type: string
+                                        required:
+                                        - ref
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type:
-                                        description: The type is Localhost, RuntimeDefault
+                                        description: The type is Localhost, OCI, RuntimeDefault
                                           or Unconfined.
                                         type: string
                                     required:
@@ -1654,6 +1699,18 @@ spec:
                                       type: array
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
+                                cgroupOptions:
+                                  description: This sets how the container's cgroup
+                                    is mounted.
+                                  properties:
+                                    mountMode:
+                                      description: The mode is ReadOnly or ReadWrite.
+                                      enum:
+                                      - ReadOnly
+                                      - ReadWrite
+                                      type: string
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 privileged:
                                   description: If true, the container has full access
                                     to the node.
@@ -1700,8 +1757,41 @@ spec:
                                       description: This names the node's profile for
                                         type Localhost.
                                       type: string
+                                    oci:
+                                      description: This names a profile in a registry,
+                                        for the type OCI.
+                                      properties:
+                                        baseProfile:
+                                          description: The runtime permits only what
+                                            this profile permits too.
+                                          properties:
+                                            localhostProfile:
+                                              description: This names the node's profile
+                                                for type Localhost.
+                                              type: string
+                                            type:
+                                              description: The type is Localhost or
+                                                RuntimeDefault.
+                                              enum:
+                                              - Localhost
+                                              - RuntimeDefault
+                                              minLength: 1
+                                              type: string
+                                          required:
+                                          - type
+                                          type: object
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        ref:
+                                          description: This is the profile's reference,
+                                            with a digest.
+                                          minLength: 1
+                                          type: string
+                                      required:
+                                      - ref
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type:
-                                      description: The type is Localhost, RuntimeDefault
+                                      description: The type is Localhost, OCI, RuntimeDefault
                                         or Unconfined.
                                       type: string
                                   required:
@@ -2159,6 +2249,18 @@ spec:
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                  cgroupOptions:
+                                    description: This sets how the container's cgroup
+                                      is mounted.
+                                    properties:
+                                      mountMode:
+                                        description: The mode is ReadOnly or ReadWrite.
+                                        enum:
+                                        - ReadOnly
+                                        - ReadWrite
+                                        type: string
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: If true, the container has full access
                                       to the node.
@@ -2206,8 +2308,41 @@ spec:
                                         description: This names the node's profile
                                           for type Localhost.
                                         type: string
+                                      oci:
+                                        description: This names a profile in a registry,
+                                          for the type OCI.
+                                        properties:
+                                          baseProfile:
+                                            description: The runtime permits only
+                                              what this profile permits too.
+                                            properties:
+                                              localhostProfile:
+                                                description: This names the node's
+                                                  profile for type Localhost.
+                                                type: string
+                                              type:
+                                                description: The type is Localhost
+                                                  or RuntimeDefault.
+                                                enum:
+                                                - Localhost
+                                                - RuntimeDefault
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - type
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                          ref:
+                                            description: This is the profile's reference,
+                                              with a digest.
+                                            minLength: 1
+                                            type: string
+                                        required:
+                                        - ref
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type:
-                                        description: The type is Localhost, RuntimeDefault
+                                        description: The type is Localhost, OCI, RuntimeDefault
                                           or Unconfined.
                                         type: string
                                     required:
@@ -2860,6 +2995,8 @@ spec:
                                     - spec
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                required:
+                                - volumeClaimTemplate
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
@@ -3060,7 +3197,6 @@ spec:
                                     type: string
                                 required:
                                 - iqn
-                                - lun
                                 - targetPortal
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
@@ -3548,8 +3684,8 @@ spec:
                                     type: string
                                 required:
                                 - gateway
-                                - secretRef
                                 - system
+                                - volumeName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
@@ -3624,6 +3760,8 @@ spec:
                                   volumeNamespace:
                                     description: This is the volume's namespace.
                                     type: string
+                                required:
+                                - volumeName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
@@ -4887,6 +5025,18 @@ spec:
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                  cgroupOptions:
+                                    description: This sets how the container's cgroup
+                                      is mounted.
+                                    properties:
+                                      mountMode:
+                                        description: The mode is ReadOnly or ReadWrite.
+                                        enum:
+                                        - ReadOnly
+                                        - ReadWrite
+                                        type: string
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: If true, the container has full access
                                       to the node.
@@ -4934,8 +5084,41 @@ spec:
                                         description: This names the node's profile
                                           for type Localhost.
                                         type: string
+                                      oci:
+                                        description: This names a profile in a registry,
+                                          for the type OCI.
+                                        properties:
+                                          baseProfile:
+                                            description: The runtime permits only
+                                              what this profile permits too.
+                                            properties:
+                                              localhostProfile:
+                                                description: This names the node's
+                                                  profile for type Localhost.
+                                                type: string
+                                              type:
+                                                description: The type is Localhost
+                                                  or RuntimeDefault.
+                                                enum:
+                                                - Localhost
+                                                - RuntimeDefault
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - type
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                          ref:
+                                            description: This is the profile's reference,
+                                              with a digest.
+                                            minLength: 1
+                                            type: string
+                                        required:
+                                        - ref
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type:
-                                        description: The type is Localhost, RuntimeDefault
+                                        description: The type is Localhost, OCI, RuntimeDefault
                                           or Unconfined.
                                         type: string
                                     required:
@@ -5445,6 +5628,18 @@ spec:
                                       type: array
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
+                                cgroupOptions:
+                                  description: This sets how the container's cgroup
+                                    is mounted.
+                                  properties:
+                                    mountMode:
+                                      description: The mode is ReadOnly or ReadWrite.
+                                      enum:
+                                      - ReadOnly
+                                      - ReadWrite
+                                      type: string
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 privileged:
                                   description: If true, the container has full access
                                     to the node.
@@ -5491,8 +5686,41 @@ spec:
                                       description: This names the node's profile for
                                         type Localhost.
                                       type: string
+                                    oci:
+                                      description: This names a profile in a registry,
+                                        for the type OCI.
+                                      properties:
+                                        baseProfile:
+                                          description: The runtime permits only what
+                                            this profile permits too.
+                                          properties:
+                                            localhostProfile:
+                                              description: This names the node's profile
+                                                for type Localhost.
+                                              type: string
+                                            type:
+                                              description: The type is Localhost or
+                                                RuntimeDefault.
+                                              enum:
+                                              - Localhost
+                                              - RuntimeDefault
+                                              minLength: 1
+                                              type: string
+                                          required:
+                                          - type
+                                          type: object
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        ref:
+                                          description: This is the profile's reference,
+                                            with a digest.
+                                          minLength: 1
+                                          type: string
+                                      required:
+                                      - ref
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
                                     type:
-                                      description: The type is Localhost, RuntimeDefault
+                                      description: The type is Localhost, OCI, RuntimeDefault
                                         or Unconfined.
                                       type: string
                                   required:
@@ -5950,6 +6178,18 @@ spec:
                                         type: array
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                  cgroupOptions:
+                                    description: This sets how the container's cgroup
+                                      is mounted.
+                                    properties:
+                                      mountMode:
+                                        description: The mode is ReadOnly or ReadWrite.
+                                        enum:
+                                        - ReadOnly
+                                        - ReadWrite
+                                        type: string
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   privileged:
                                     description: If true, the container has full access
                                       to the node.
@@ -5997,8 +6237,41 @@ spec:
                                         description: This names the node's profile
                                           for type Localhost.
                                         type: string
+                                      oci:
+                                        description: This names a profile in a registry,
+                                          for the type OCI.
+                                        properties:
+                                          baseProfile:
+                                            description: The runtime permits only
+                                              what this profile permits too.
+                                            properties:
+                                              localhostProfile:
+                                                description: This names the node's
+                                                  profile for type Localhost.
+                                                type: string
+                                              type:
+                                                description: The type is Localhost
+                                                  or RuntimeDefault.
+                                                enum:
+                                                - Localhost
+                                                - RuntimeDefault
+                                                minLength: 1
+                                                type: string
+                                            required:
+                                            - type
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                          ref:
+                                            description: This is the profile's reference,
+                                              with a digest.
+                                            minLength: 1
+                                            type: string
+                                        required:
+                                        - ref
+                                        type: object
+                                        x-kubernetes-preserve-unknown-fields: true
                                       type:
-                                        description: The type is Localhost, RuntimeDefault
+                                        description: The type is Localhost, OCI, RuntimeDefault
                                           or Unconfined.
                                         type: string
                                     required:
@@ -6651,6 +6924,8 @@ spec:
                                     - spec
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
+                                required:
+                                - volumeClaimTemplate
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
@@ -6851,7 +7126,6 @@ spec:
                                     type: string
                                 required:
                                 - iqn
-                                - lun
                                 - targetPortal
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
@@ -7339,8 +7613,8 @@ spec:
                                     type: string
                                 required:
                                 - gateway
-                                - secretRef
                                 - system
+                                - volumeName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
@@ -7415,6 +7689,8 @@ spec:
                                   volumeNamespace:
                                     description: This is the volume's namespace.
                                     type: string
+                                required:
+                                - volumeName
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:

@@ -285,6 +285,17 @@ spec:
                         type: array
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
+                  cgroupOptions:
+                    description: This sets how the container's cgroup is mounted.
+                    properties:
+                      mountMode:
+                        description: The mode is ReadOnly or ReadWrite.
+                        enum:
+                        - ReadOnly
+                        - ReadWrite
+                        type: string
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   privileged:
                     description: If true, the container has full access to the node.
                     type: boolean
@@ -328,8 +339,40 @@ spec:
                       localhostProfile:
                         description: This names the node's profile for type Localhost.
                         type: string
+                      oci:
+                        description: This names a profile in a registry, for the type
+                          OCI.
+                        properties:
+                          baseProfile:
+                            description: The runtime permits only what this profile
+                              permits too.
+                            properties:
+                              localhostProfile:
+                                description: This names the node's profile for type
+                                  Localhost.
+                                type: string
+                              type:
+                                description: The type is Localhost or RuntimeDefault.
+                                enum:
+                                - Localhost
+                                - RuntimeDefault
+                                minLength: 1
+                                type: string
+                            required:
+                            - type
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          ref:
+                            description: This is the profile's reference, with a digest.
+                            minLength: 1
+                            type: string
+                        required:
+                        - ref
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type:
-                        description: The type is Localhost, RuntimeDefault or Unconfined.
+                        description: The type is Localhost, OCI, RuntimeDefault or
+                          Unconfined.
                         type: string
                     required:
                     - type
@@ -679,6 +722,17 @@ spec:
                         type: array
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
+                  cgroupOptions:
+                    description: This sets how the container's cgroup is mounted.
+                    properties:
+                      mountMode:
+                        description: The mode is ReadOnly or ReadWrite.
+                        enum:
+                        - ReadOnly
+                        - ReadWrite
+                        type: string
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   privileged:
                     description: If true, the container has full access to the node.
                     type: boolean
@@ -722,8 +776,40 @@ spec:
                       localhostProfile:
                         description: This names the node's profile for type Localhost.
                         type: string
+                      oci:
+                        description: This names a profile in a registry, for the type
+                          OCI.
+                        properties:
+                          baseProfile:
+                            description: The runtime permits only what this profile
+                              permits too.
+                            properties:
+                              localhostProfile:
+                                description: This names the node's profile for type
+                                  Localhost.
+                                type: string
+                              type:
+                                description: The type is Localhost or RuntimeDefault.
+                                enum:
+                                - Localhost
+                                - RuntimeDefault
+                                minLength: 1
+                                type: string
+                            required:
+                            - type
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          ref:
+                            description: This is the profile's reference, with a digest.
+                            minLength: 1
+                            type: string
+                        required:
+                        - ref
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       type:
-                        description: The type is Localhost, RuntimeDefault or Unconfined.
+                        description: The type is Localhost, OCI, RuntimeDefault or
+                          Unconfined.
                         type: string
                     required:
                     - type

@@ -963,9 +963,41 @@ spec:
                           localhostProfile:
                             description: This names the node's profile for type Localhost.
                             type: string
+                          oci:
+                            description: This names a profile in a registry, for the
+                              type OCI.
+                            properties:
+                              baseProfile:
+                                description: The runtime permits only what this profile
+                                  permits too.
+                                properties:
+                                  localhostProfile:
+                                    description: This names the node's profile for
+                                      type Localhost.
+                                    type: string
+                                  type:
+                                    description: The type is Localhost or RuntimeDefault.
+                                    enum:
+                                    - Localhost
+                                    - RuntimeDefault
+                                    minLength: 1
+                                    type: string
+                                required:
+                                - type
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              ref:
+                                description: This is the profile's reference, with
+                                  a digest.
+                                minLength: 1
+                                type: string
+                            required:
+                            - ref
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type:
-                            description: The type is Localhost, RuntimeDefault or
-                              Unconfined.
+                            description: The type is Localhost, OCI, RuntimeDefault
+                              or Unconfined.
                             type: string
                         required:
                         - type
@@ -1576,6 +1608,8 @@ spec:
                               - spec
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                          required:
+                          - volumeClaimTemplate
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fc:
@@ -1769,7 +1803,6 @@ spec:
                               type: string
                           required:
                           - iqn
-                          - lun
                           - targetPortal
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -2235,8 +2268,8 @@ spec:
                               type: string
                           required:
                           - gateway
-                          - secretRef
                           - system
+                          - volumeName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         secret:
@@ -2309,6 +2342,8 @@ spec:
                             volumeNamespace:
                               description: This is the volume's namespace.
                               type: string
+                          required:
+                          - volumeName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         vsphereVolume:
@@ -3323,6 +3358,18 @@ spec:
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            cgroupOptions:
+                              description: This sets how the container's cgroup is
+                                mounted.
+                              properties:
+                                mountMode:
+                                  description: The mode is ReadOnly or ReadWrite.
+                                  enum:
+                                  - ReadOnly
+                                  - ReadWrite
+                                  type: string
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             privileged:
                               description: If true, the container has full access
                                 to the node.
@@ -3368,8 +3415,40 @@ spec:
                                   description: This names the node's profile for type
                                     Localhost.
                                   type: string
+                                oci:
+                                  description: This names a profile in a registry,
+                                    for the type OCI.
+                                  properties:
+                                    baseProfile:
+                                      description: The runtime permits only what this
+                                        profile permits too.
+                                      properties:
+                                        localhostProfile:
+                                          description: This names the node's profile
+                                            for type Localhost.
+                                          type: string
+                                        type:
+                                          description: The type is Localhost or RuntimeDefault.
+                                          enum:
+                                          - Localhost
+                                          - RuntimeDefault
+                                          minLength: 1
+                                          type: string
+                                      required:
+                                      - type
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    ref:
+                                      description: This is the profile's reference,
+                                        with a digest.
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - ref
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type:
-                                  description: The type is Localhost, RuntimeDefault
+                                  description: The type is Localhost, OCI, RuntimeDefault
                                     or Unconfined.
                                   type: string
                               required:
@@ -3860,6 +3939,17 @@ spec:
                                 type: array
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          cgroupOptions:
+                            description: This sets how the container's cgroup is mounted.
+                            properties:
+                              mountMode:
+                                description: The mode is ReadOnly or ReadWrite.
+                                enum:
+                                - ReadOnly
+                                - ReadWrite
+                                type: string
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           privileged:
                             description: If true, the container has full access to
                               the node.
@@ -3905,8 +3995,40 @@ spec:
                                 description: This names the node's profile for type
                                   Localhost.
                                 type: string
+                              oci:
+                                description: This names a profile in a registry, for
+                                  the type OCI.
+                                properties:
+                                  baseProfile:
+                                    description: The runtime permits only what this
+                                      profile permits too.
+                                    properties:
+                                      localhostProfile:
+                                        description: This names the node's profile
+                                          for type Localhost.
+                                        type: string
+                                      type:
+                                        description: The type is Localhost or RuntimeDefault.
+                                        enum:
+                                        - Localhost
+                                        - RuntimeDefault
+                                        minLength: 1
+                                        type: string
+                                    required:
+                                    - type
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  ref:
+                                    description: This is the profile's reference,
+                                      with a digest.
+                                    minLength: 1
+                                    type: string
+                                required:
+                                - ref
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               type:
-                                description: The type is Localhost, RuntimeDefault
+                                description: The type is Localhost, OCI, RuntimeDefault
                                   or Unconfined.
                                 type: string
                             required:
@@ -4351,6 +4473,18 @@ spec:
                                   type: array
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                            cgroupOptions:
+                              description: This sets how the container's cgroup is
+                                mounted.
+                              properties:
+                                mountMode:
+                                  description: The mode is ReadOnly or ReadWrite.
+                                  enum:
+                                  - ReadOnly
+                                  - ReadWrite
+                                  type: string
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             privileged:
                               description: If true, the container has full access
                                 to the node.
@@ -4396,8 +4530,40 @@ spec:
                                   description: This names the node's profile for type
                                     Localhost.
                                   type: string
+                                oci:
+                                  description: This names a profile in a registry,
+                                    for the type OCI.
+                                  properties:
+                                    baseProfile:
+                                      description: The runtime permits only what this
+                                        profile permits too.
+                                      properties:
+                                        localhostProfile:
+                                          description: This names the node's profile
+                                            for type Localhost.
+                                          type: string
+                                        type:
+                                          description: The type is Localhost or RuntimeDefault.
+                                          enum:
+                                          - Localhost
+                                          - RuntimeDefault
+                                          minLength: 1
+                                          type: string
+                                      required:
+                                      - type
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    ref:
+                                      description: This is the profile's reference,
+                                        with a digest.
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - ref
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
                                 type:
-                                  description: The type is Localhost, RuntimeDefault
+                                  description: The type is Localhost, OCI, RuntimeDefault
                                     or Unconfined.
                                   type: string
                               required:
@@ -5033,6 +5199,8 @@ spec:
                               - spec
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
+                          required:
+                          - volumeClaimTemplate
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         fc:
@@ -5226,7 +5394,6 @@ spec:
                               type: string
                           required:
                           - iqn
-                          - lun
                           - targetPortal
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
@@ -5692,8 +5859,8 @@ spec:
                               type: string
                           required:
                           - gateway
-                          - secretRef
                           - system
+                          - volumeName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         secret:
@@ -5766,6 +5933,8 @@ spec:
                             volumeNamespace:
                               description: This is the volume's namespace.
                               type: string
+                          required:
+                          - volumeName
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         vsphereVolume:
@@ -6526,7 +6695,9 @@ spec:
                                         enum:
                                         - DataLoss
                                         - Degraded
+                                        - Healthy
                                         - Inaccessible
+                                        - Unknown
                                         minLength: 1
                                         type: string
                                     required:
@@ -6551,8 +6722,6 @@ spec:
                                 targetVolumeAttributesClassName:
                                   description: The volume is changing to this class.
                                   type: string
-                              required:
-                              - status
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             phase:
@@ -7262,6 +7431,9 @@ spec:
                         properties:
                           localhostProfile:
                             type: string
+                          oci:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type:
                             type: string
                         type: object
@@ -7683,6 +7855,9 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           capabilities:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          cgroupOptions:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           privileged:

@@ -834,6 +834,17 @@ spec:
                               type: array
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                        cgroupOptions:
+                          description: This sets how the container's cgroup is mounted.
+                          properties:
+                            mountMode:
+                              description: The mode is ReadOnly or ReadWrite.
+                              enum:
+                              - ReadOnly
+                              - ReadWrite
+                              type: string
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         privileged:
                           description: If true, the container has full access to the
                             node.
@@ -879,9 +890,41 @@ spec:
                               description: This names the node's profile for type
                                 Localhost.
                               type: string
+                            oci:
+                              description: This names a profile in a registry, for
+                                the type OCI.
+                              properties:
+                                baseProfile:
+                                  description: The runtime permits only what this
+                                    profile permits too.
+                                  properties:
+                                    localhostProfile:
+                                      description: This names the node's profile for
+                                        type Localhost.
+                                      type: string
+                                    type:
+                                      description: The type is Localhost or RuntimeDefault.
+                                      enum:
+                                      - Localhost
+                                      - RuntimeDefault
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - type
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                ref:
+                                  description: This is the profile's reference, with
+                                    a digest.
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - ref
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type:
-                              description: The type is Localhost, RuntimeDefault or
-                                Unconfined.
+                              description: The type is Localhost, OCI, RuntimeDefault
+                                or Unconfined.
                               type: string
                           required:
                           - type
@@ -1362,6 +1405,17 @@ spec:
                             type: array
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      cgroupOptions:
+                        description: This sets how the container's cgroup is mounted.
+                        properties:
+                          mountMode:
+                            description: The mode is ReadOnly or ReadWrite.
+                            enum:
+                            - ReadOnly
+                            - ReadWrite
+                            type: string
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       privileged:
                         description: If true, the container has full access to the
                           node.
@@ -1406,9 +1460,41 @@ spec:
                           localhostProfile:
                             description: This names the node's profile for type Localhost.
                             type: string
+                          oci:
+                            description: This names a profile in a registry, for the
+                              type OCI.
+                            properties:
+                              baseProfile:
+                                description: The runtime permits only what this profile
+                                  permits too.
+                                properties:
+                                  localhostProfile:
+                                    description: This names the node's profile for
+                                      type Localhost.
+                                    type: string
+                                  type:
+                                    description: The type is Localhost or RuntimeDefault.
+                                    enum:
+                                    - Localhost
+                                    - RuntimeDefault
+                                    minLength: 1
+                                    type: string
+                                required:
+                                - type
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              ref:
+                                description: This is the profile's reference, with
+                                  a digest.
+                                minLength: 1
+                                type: string
+                            required:
+                            - ref
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type:
-                            description: The type is Localhost, RuntimeDefault or
-                              Unconfined.
+                            description: The type is Localhost, OCI, RuntimeDefault
+                              or Unconfined.
                             type: string
                         required:
                         - type
@@ -1841,6 +1927,17 @@ spec:
                               type: array
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                        cgroupOptions:
+                          description: This sets how the container's cgroup is mounted.
+                          properties:
+                            mountMode:
+                              description: The mode is ReadOnly or ReadWrite.
+                              enum:
+                              - ReadOnly
+                              - ReadWrite
+                              type: string
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         privileged:
                           description: If true, the container has full access to the
                             node.
@@ -1886,9 +1983,41 @@ spec:
                               description: This names the node's profile for type
                                 Localhost.
                               type: string
+                            oci:
+                              description: This names a profile in a registry, for
+                                the type OCI.
+                              properties:
+                                baseProfile:
+                                  description: The runtime permits only what this
+                                    profile permits too.
+                                  properties:
+                                    localhostProfile:
+                                      description: This names the node's profile for
+                                        type Localhost.
+                                      type: string
+                                    type:
+                                      description: The type is Localhost or RuntimeDefault.
+                                      enum:
+                                      - Localhost
+                                      - RuntimeDefault
+                                      minLength: 1
+                                      type: string
+                                  required:
+                                  - type
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                                ref:
+                                  description: This is the profile's reference, with
+                                    a digest.
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - ref
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             type:
-                              description: The type is Localhost, RuntimeDefault or
-                                Unconfined.
+                              description: The type is Localhost, OCI, RuntimeDefault
+                                or Unconfined.
                               type: string
                           required:
                           - type
@@ -2511,6 +2640,8 @@ spec:
                           - spec
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                      required:
+                      - volumeClaimTemplate
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     fc:
@@ -2704,7 +2835,6 @@ spec:
                           type: string
                       required:
                       - iqn
-                      - lun
                       - targetPortal
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -3164,8 +3294,8 @@ spec:
                           type: string
                       required:
                       - gateway
-                      - secretRef
                       - system
+                      - volumeName
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     secret:
@@ -3236,6 +3366,8 @@ spec:
                         volumeNamespace:
                           description: This is the volume's namespace.
                           type: string
+                      required:
+                      - volumeName
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     vsphereVolume:
@@ -3485,6 +3617,9 @@ spec:
                         capabilities:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                        cgroupOptions:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         privileged:
                           type: boolean
                         procMount:
@@ -3646,6 +3781,12 @@ spec:
                             type: array
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      cgroupOptions:
+                        properties:
+                          mountMode:
+                            type: string
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                       privileged:
                         type: boolean
                       procMount:
@@ -3674,6 +3815,9 @@ spec:
                         properties:
                           localhostProfile:
                             type: string
+                          oci:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
                           type:
                             type: string
                         type: object
@@ -3809,6 +3953,9 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         capabilities:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        cgroupOptions:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         privileged:

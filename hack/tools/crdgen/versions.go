@@ -1,6 +1,6 @@
 package main
 
-import apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+import apiextensionsv1 "k8s.io/apiextensions-api/pkg/apis/apiextensions/v1"
 
 // setVersions sets the API versions that Tekton has for a kind. The first is the storage version.
 func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {

@@ -159,7 +159,7 @@ monitoring: {enabled: true, labels: {release: prometheus}}`))
 	pod.Tolerations = append(pod.Tolerations, corev1.Toleration{Key: "ci", Operator: "Exists"})
 	pod.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{MaxSkew: 2, TopologyKey: "rack", WhenUnsatisfiable: "DoNotSchedule"}}
 	pod.InitContainers = append(pod.InitContainers, corev1.Container{Name: "helper", Image: "helper"})
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "bin", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "bin", EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	container.Image, container.ImagePullPolicy = "mirror.example/millrace:2@sha256:abc", "Always"
 	container.Resources.Limits["memory"] = resource.MustParse("1Gi")
 	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{Name: "bin", MountPath: "/bin"})

@@ -170,11 +170,11 @@ func TestSchemasRejectMistakes(t *testing.T) {
 		v1 + "kind: PipelineRun, spec: {pipelineSpec: {tasks: [{name: a, runafter: [b]}]}}":              "'runafter' not allowed",
 		v1 + "kind: Pipeline, spec: {tasks: [{name: a, pipelineSpec: {tasks: [{name: b, retris: 1}]}}]}": "'retris' not allowed",
 		v1 + "kind: Pipeline, spec: {tasks: [{retries: 1}]}":                                             "missing property 'name'",
-		v1 + "kind: Pipelinerun":                                            "must be one of",
-		v1 + "kind: StepAction":                                             "must be one of",
-		"apiVersion: tekton.dev/v2, kind: Task":                             "must be one of",
-		"apiVersion: tekton.dev/v1beta1, kind: StepAction, spec: {imag: a}": "'imag' not allowed",
-		"apiVersion: tekton.dev/v1beta1, kind: Task, spec: {steps: {}}":     "got object",
+		v1 + "kind: Pipelinerun":                                                                         "must be one of",
+		v1 + "kind: StepAction":                                                                          "must be one of",
+		"apiVersion: tekton.dev/v2, kind: Task":                                                          "must be one of",
+		"apiVersion: tekton.dev/v1beta1, kind: StepAction, spec: {imag: a}":                              "'imag' not allowed",
+		"apiVersion: tekton.dev/v1beta1, kind: Task, spec: {steps: {}}":                                  "got object",
 	} {
 		if err := schemas.validate(t, yamlObjects(t, text, []byte("{"+text+"}"))[0]); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want an error with %q", text, err, want)
