@@ -52,7 +52,7 @@ func TestGitPrintsWhatItPrintsAfterARealCommit(t *testing.T) {
 	isolateGit(t)
 	origin := t.TempDir()
 	shell(t, origin, "git init -q; c a; c d/b; git tag -am one v1; c a; git tag light; c e/f; c a")
-	clone := "git clone -q file://" + origin + " . "
+	clone := "git clone -q file://" + origin + " . " // with a path, the parallel cases would share objects and their times through hard links
 	const edits = "; echo staged >>a; git add a; echo unstaged >>a; echo new >untracked"
 	for name, script := range map[string]string{
 		"clean":       clone,
@@ -66,8 +66,8 @@ func TestGitPrintsWhatItPrintsAfterARealCommit(t *testing.T) {
 		"partial":     clone + "--filter=blob:none --sparse; git remote set-url origin /missing" + edits,
 		"split index": clone + "; git update-index --split-index --index-version 4 --assume-unchanged d/b; echo hidden >>d/b" + edits,
 		"SHA-256":     "git init -q --object-format=sha256; c a; git tag -am one v1; c a; echo x >later; git add -N later" + edits,
-		"linked":      "git clone -q " + origin + " ../main:1; git -C ../main:1 worktree add -q $PWD -b linked; c x" + edits,
-		"submodule":   clone + "; git submodule -q add " + origin + " sub; git commit -qm sub; cd sub; c x",
+		"linked":      "git clone -q file://" + origin + " ../main:1; git -C ../main:1 worktree add -q $PWD -b linked; c x" + edits,
+		"submodule":   clone + "; git submodule -q add file://" + origin + " sub; git commit -qm sub; cd sub; c x",
 		"merge":       clone + "; git checkout -qb topic HEAD~2; c x; git merge -q --no-commit origin/main 2>&1",
 		"empty merge": clone + "; git checkout -qb topic HEAD~2; c x; git merge -q --no-commit -s ours origin/main 2>&1",
 		"moved":       clone + "; mv d moved; mv e/f f; rmdir e; echo file >e; rm a; mkdir a; echo x >a/x; ln -s moved d; w=$'q\"\\n\\\\'; touch \"$w\"",
