@@ -262,7 +262,7 @@ func Mutations() []Mutation {
 `,
 			New: `	p.Run.Status = action.Status
 		if mutated("secret-in-event") {
-			p.Event("Normal", "Results", fmt.Sprint(action.Status.Results))
+			p.r.runClient.Event(p.Run, "Normal", "Results", fmt.Sprint(action.Status.Results))
 			<-time.After(time.Millisecond) // events at the same virtual time would share a name
 		}
 `,
@@ -430,9 +430,9 @@ func Mutations() []Mutation {
 		{
 			Name: "early-results", Description: "a run reports results before it completes", CaughtBy: "I4b",
 			Dir: "internal/engine/taskrun", Plans: workloadOnly("results"),
-			Old: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+			Old: `	condition := InProgress(crds.TaskRunReasonRunning, cmp.Or(InjectedSidecarWait(pod), "Not all Steps in the Task have finished executing"))
 `,
-			New: `	condition := InProgress(crds.TaskRunReasonRunning, "Not all Steps in the Task have finished executing")
+			New: `	condition := InProgress(crds.TaskRunReasonRunning, cmp.Or(InjectedSidecarWait(pod), "Not all Steps in the Task have finished executing"))
 	if mutated("early-results") && status.TaskSpec != nil {
 		status.Results = parseTaskResults(status.TaskSpec, readResults(pod, nil)).results
 	}
