@@ -17,6 +17,7 @@ import (
 	"millrace/internal/base/cachespec"
 	"millrace/internal/runwarning"
 	"millrace/internal/stepusage"
+	"millrace/test/util/require"
 )
 
 // The same runs give the same values in a plain namespace and in two strict ones, and name each option that a policy has turned off.
@@ -147,7 +148,7 @@ millrace init`)
 	return "busybox@" + digest
 }
 
-// runAllOptions runs scenarios/strict.yaml twice. Two of its steps wait for the test, so that the order of events is always the same.
+// runAllOptions runs scenarios/strict.yaml.tmpl twice. Two of its steps wait for the test, so that the order of events is always the same.
 func (s space) runAllOptions(repository, image string) {
 	gates := map[string]chan struct{}{"build": make(chan struct{}), "check": make(chan struct{})}
 	server := serveOnNode(s.t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -158,7 +159,8 @@ func (s space) runAllOptions(repository, image string) {
 	}))
 	s.must("create", "secret", "generic", "token", "--from-literal=value=made-up-value")
 	create := func(run string) {
-		s.create(strings.NewReplacer("RUN", run, "REGISTRY", repository, "IMAGE", image, "GATES", server).Replace(scenario(s.t, "strict")))
+		words := strings.NewReplacer("RUN", run, "REGISTRY", repository, "IMAGE", image, "GATES", server)
+		s.create(words.Replace(require.ReadFile(s.t, "scenarios/strict.yaml.tmpl")))
 	}
 	create("first")
 	s.until("first-build", "running", firstStepRuns)
