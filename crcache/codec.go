@@ -116,7 +116,7 @@ func (c codec) encode(value client.Object, format wire.Format) (_ []byte, err er
 	if err != nil {
 		return nil, err
 	}
-	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: c.gvk.GroupVersion().String(), Kind: c.gvk.Kind}, Raw: body}
+	envelope := runtime.Unknown{APIVersion: c.gvk.GroupVersion().String(), Kind: c.gvk.Kind, Raw: body}
 	raw, err := envelope.Marshal()
 	return append([]byte("k8s\x00"), raw...), err
 }

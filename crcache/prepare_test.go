@@ -52,7 +52,7 @@ func TestObjectIsPinnedOnlyIfBytesCannotRepresentIt(t *testing.T) {
 	} {
 		received, err := wire.Scan(wire.JSON, fmt.Appendf(nil, `{"metadata":{"name":"a","managedFields":[{"manager":"m"}]},"data":%s,"x":1}`, c.data))
 		require.NoError(t, err)
-		o, err := codec{informerKey: informerKey{form: typedForm}, goType: reflect.TypeOf(c.value)}.prepare(received, c.transform)
+		o, err := codec{form: typedForm, goType: reflect.TypeOf(c.value)}.prepare(received, c.transform)
 		require.NoError(t, err)
 		is := map[string]bool{"pinned": o.isPinned(), "received": o.bytes == received, "smaller": o.bytes != nil && o.bytes.Size() < received.Size()}
 		if !is[c.want] {

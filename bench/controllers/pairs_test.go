@@ -86,7 +86,7 @@ func ourChild(ctx context.Context, in informers, w *Widget) (reconcile.Result, e
 }
 
 func theirChild(ctx context.Context, c client.Client, w *Widget) (ctrl.Result, error) {
-	child := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: w.Name}}
+	child := &corev1.ConfigMap{Namespace: w.Namespace, Name: w.Name}
 	_, err := controllerutil.CreateOrPatch(ctx, c, child, func() error {
 		child.Data = map[string]string{"text": w.Spec.Text}
 		return ctrl.SetControllerReference(w, child, c.Scheme())

@@ -75,7 +75,7 @@ func Start(ctx context.Context, url string, stock bool, options Options) (*Contr
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("Pod"), meta.RESTScopeNamespace)
 	mapper.Add(corev1.SchemeGroupVersion.WithKind("ConfigMap"), meta.RESTScopeNamespace)
 	mapper.Add(tekton.WithKind("TaskRun"), meta.RESTScopeNamespace)
-	config := &rest.Config{Host: url, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+	config := &rest.Config{Host: url, Insecure: true}
 	objects, err := create(config, cache.Options{Scheme: scheme, Mapper: mapper, DefaultTransform: options.Transform})
 	if err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ func encodeProtobuf(pod *corev1.Pod) []byte {
 	bare := *pod
 	kind := bare.TypeMeta
 	bare.TypeMeta.Reset()
-	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: kind.APIVersion, Kind: kind.Kind}, Raw: must(bare.Marshal())}
+	unknown := runtime.Unknown{APIVersion: kind.APIVersion, Kind: kind.Kind, Raw: must(bare.Marshal())}
 	return append([]byte(magic), must(unknown.Marshal())...)
 }
 

@@ -29,7 +29,7 @@ func Allocations(ctx context.Context, initial, events []byte, mallocs func() uin
 		return 0, err
 	}
 	stream := watch.NewFake()
-	list := &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}
+	list := &corev1.PodList{ResourceVersion: "1"}
 	lw := &cache.ListWatch{
 		ListWithContextFunc:  func(context.Context, metav1.ListOptions) (runtime.Object, error) { return list, nil },
 		WatchFuncWithContext: func(context.Context, metav1.ListOptions) (watch.Interface, error) { return stream, nil },

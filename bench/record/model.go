@@ -44,7 +44,7 @@ func newModel(ctx context.Context, program string) (*model, error) {
 
 func (m *model) connect() (rest.Interface, error) {
 	return rest.UnversionedRESTClientFor(&rest.Config{Host: m.Host, QPS: -1,
-		ContentConfig: rest.ContentConfig{NegotiatedSerializer: scheme.Codecs.WithoutConversion()}})
+		NegotiatedSerializer: scheme.Codecs.WithoutConversion()})
 }
 
 // play applies each file in two namespaces, and waits until all PipelineRuns complete.
@@ -85,7 +85,7 @@ func (m *model) running() (n int) {
 // apply creates the objects in a file. It sets their defaults, because the simulated cluster calls no webhook.
 func (m *model) apply(namespace, file string) error {
 	user := m.Server.Actor("people")
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}}
+	account := &corev1.ServiceAccount{Namespace: namespace, Name: "default"}
 	if _, err := user.Create("serviceaccounts", account); err != nil {
 		return err
 	}

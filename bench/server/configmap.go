@@ -16,13 +16,11 @@ import (
 func appendConfigMap(b []byte, f wire.Format, version uint64) []byte {
 	random := rand.New(rand.NewPCG(version, 0))
 	m := &corev1.ConfigMap{
-		TypeMeta: metav1.TypeMeta{Kind: "ConfigMap", APIVersion: "v1"},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "default", Name: fmt.Sprint("settings-", version), ResourceVersion: fmt.Sprint(version),
-			UID: types.UID(fmt.Sprintf("%018x%018x", random.Uint64(), random.Uint64())), Labels: map[string]string{"app": fmt.Sprint("app-", version)},
-			ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl", Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: "v1"}},
-		},
-		Data: map[string]string{"key": fmt.Sprintf("%x", random.Uint64())},
+		Kind: "ConfigMap", APIVersion: "v1",
+		Namespace: "default", Name: fmt.Sprint("settings-", version), ResourceVersion: fmt.Sprint(version),
+		UID: types.UID(fmt.Sprintf("%018x%018x", random.Uint64(), random.Uint64())), Labels: map[string]string{"app": fmt.Sprint("app-", version)},
+		ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kubectl", Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: "v1"}},
+		Data:          map[string]string{"key": fmt.Sprintf("%x", random.Uint64())},
 	}
 	if f == wire.JSON {
 		return append(b, must(json.Marshal(m))...)

@@ -49,7 +49,7 @@ func (r Resource) bookmark(f wire.Format, version string, endsList bool) []byte 
 	if endsList {
 		meta.Annotations = map[string]string{metav1.InitialEventsAnnotationKey: "true"}
 	}
-	object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{Kind: kind, APIVersion: apiVersion}, ObjectMeta: meta}
+	object := &metav1.PartialObjectMetadata{Kind: kind, APIVersion: apiVersion, ObjectMeta: meta}
 	if f == wire.JSON {
 		return must(json.Marshal(object))
 	}
@@ -59,8 +59,8 @@ func (r Resource) bookmark(f wire.Format, version string, endsList bool) []byte 
 // expired returns the encoded 410 Status of an ERROR event.
 func expired(f wire.Format) []byte {
 	status := &metav1.Status{
-		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"},
-		Status:   metav1.StatusFailure, Reason: metav1.StatusReasonExpired, Code: 410,
+		Kind: "Status", APIVersion: "v1",
+		Status: metav1.StatusFailure, Reason: metav1.StatusReasonExpired, Code: 410,
 		Message: "too old resource version",
 	}
 	if f == wire.JSON {
@@ -70,7 +70,7 @@ func expired(f wire.Format) []byte {
 }
 
 func envelope(kind, apiVersion string, body []byte) []byte {
-	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{Kind: kind, APIVersion: apiVersion}, Raw: body}
+	unknown := runtime.Unknown{Kind: kind, APIVersion: apiVersion, Raw: body}
 	return append([]byte(magic), must(unknown.Marshal())...)
 }
 
@@ -101,7 +101,7 @@ func (r Resource) item(object []byte) []byte {
 
 func (r Resource) protobufPage(version, next string, objects [][]byte) []byte {
 	kind, apiVersion := r.kind()
-	list := must((&corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version, Continue: next}}).Marshal())
+	list := must((&corev1.PodList{ResourceVersion: version, Continue: next}).Marshal())
 	const items = 2<<3 | 2 // protobuf tag: field 2, length-delimited
 	for _, object := range objects {
 		var unknown runtime.Unknown

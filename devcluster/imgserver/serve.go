@@ -47,9 +47,9 @@ func (r registry) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	var err error
 	if rest == "" {
 		return // status 200 tells the client that no login is required
-	} else if repository, reference, ok := cutLast(rest, "/manifests/"); ok {
+	} else if repository, reference, ok := strings.CutLast(rest, "/manifests/"); ok {
 		err = r.manifest(w, req, repository, reference)
-	} else if _, digest, ok := cutLast(rest, "/blobs/"); ok {
+	} else if _, digest, ok := strings.CutLast(rest, "/blobs/"); ok {
 		err = r.blob(w, req, digest)
 	} else {
 		err = errNotFound
@@ -67,15 +67,6 @@ func writeError(w http.ResponseWriter, status int, code string) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	_, _ = io.WriteString(w, `{"errors":[{"code":"`+code+`"}]}`)
-}
-
-// cutLast splits s at the last separator, because a repository name may contain the separator too.
-func cutLast(s, separator string) (before, after string, ok bool) {
-	i := strings.LastIndex(s, separator)
-	if i < 0 {
-		return "", "", false
-	}
-	return s[:i], s[i+len(separator):], true
 }
 
 func (r registry) manifest(w http.ResponseWriter, req *http.Request, repository, reference string) error {

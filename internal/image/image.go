@@ -73,7 +73,7 @@ func build(ctx context.Context, c buildConfig, out io.Writer) error {
 				return err
 			}
 		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: &p}})
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Platform: &p})
 	}
 	if err := writeLayout(c.outDir, c.tag, index); err != nil {
 		return fmt.Errorf("writing the OCI layout %s: %w", c.outDir, err)

@@ -62,7 +62,7 @@ func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
 	t.Run("wrong type does not compile", func(t *testing.T) {
 		files["main.go"] += "func read(r reconciler) (corev1.Secret, bool, error) { return r.configMaps.Get(informer.Key(nil)) }\n"
 		_, err := repository.try(t.Context(), writeModule(t, files), "go", "build", ".")
-		require.Contains(t, fmt.Sprint(err), "cannot use r.configMaps.Get(informer.Key(nil))", "Secret value in return statement")
+		require.Contains(t, fmt.Sprint(err), "cannot use", `ConfigMap) as "k8s.io/api/core/v1".Secret value in return statement`)
 	})
 }
 

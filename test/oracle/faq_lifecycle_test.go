@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -101,31 +99,27 @@ func TestFAQInformerStreamsAndFallsBackToAList(t *testing.T) {
 	}
 }
 
-// client-go reads its feature gates once per process, so the test runs itself again with streaming lists disabled.
+// A fakeClient tells an informer whether to avoid streaming lists, as client-go's fake clientset does.
+type fakeClient struct{ cannotStream bool }
+
+func (c fakeClient) IsWatchListSemanticsUnSupported() bool { return c.cannotStream }
+
 func TestFAQMissingBookmarkPreventsSyncUnlessStreamingIsDisabled(t *testing.T) {
-	const gate = "KUBE_FEATURE_WatchListClient"
-	disabled := os.Getenv(gate) == "false"
-	synctest.Test(t, func(t *testing.T) {
-		informer := runInformer(quietContext(t), cache.NewSharedIndexInformer(&cache.ListWatch{
-			ListWithContextFunc: func(context.Context, metav1.ListOptions) (runtime.Object, error) { return &corev1.PodList{}, nil },
-			WatchFuncWithContext: func(context.Context, metav1.ListOptions) (watch.Interface, error) {
-				w := watch.NewRaceFreeFake()
-				w.Add(faqPod("default", "a"))
-				return w, nil
-			},
-		}, &corev1.Pod{}, 0, nil))
-		elapse(time.Hour)
-		expectEqual(t, "synced", informer.HasSynced(), disabled)
-	})
-	if disabled {
-		return
+	source := &cache.ListWatch{
+		ListWithContextFunc: func(context.Context, metav1.ListOptions) (runtime.Object, error) { return &corev1.PodList{}, nil },
+		WatchFuncWithContext: func(context.Context, metav1.ListOptions) (watch.Interface, error) {
+			w := watch.NewRaceFreeFake()
+			w.Add(faqPod("default", "a"))
+			return w, nil
+		},
 	}
-	self, err := os.Executable()
-	must(t, err)
-	cmd := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), gate+"=false")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("with %s=false: %v\n%s", gate, err, out)
+	for _, disabled := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			wrapped := cache.ToListWatcherWithWatchListSemantics(source, fakeClient{cannotStream: disabled})
+			informer := runInformer(quietContext(t), cache.NewSharedIndexInformer(wrapped, &corev1.Pod{}, 0, nil))
+			elapse(time.Hour)
+			expectEqual(t, "synced", informer.HasSynced(), disabled)
+		})
 	}
 }
 

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/runspec"

@@ -26,7 +26,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
-	"millrace/internal/cli/command"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"

@@ -22,7 +22,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
-	"millrace/internal/cli/command"
 	"millrace/internal/cli/download"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"

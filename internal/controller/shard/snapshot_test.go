@@ -6,7 +6,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // A shard without objects must report its load (Weights) as zero, not as unknown. Otherwise rebalancing would never assign namespaces to it.

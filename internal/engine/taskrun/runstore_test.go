@@ -12,7 +12,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/engine/taskrun/planner"
 )
 
 func startedPod(name string, labels map[string]string, owners ...metav1.OwnerReference) *corev1.Pod {

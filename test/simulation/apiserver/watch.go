@@ -63,6 +63,8 @@ func (s *Server) watch(w http.ResponseWriter, r *http.Request, a call) {
 		contentType += ";stream=watch"
 	}
 	w.Header().Set("Content-Type", contentType)
+	// To reuse the connection, net/http would drain a stopped watch while it waits for a mutex, and synctest's clock would stand still.
+	w.Header().Set("Connection", "close")
 	f.flush()
 	if f.broken != nil {
 		f.send(f.framed("ERROR", f.form.status(f.broken.ErrStatus)))
