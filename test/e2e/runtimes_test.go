@@ -48,7 +48,7 @@ func TestStepThatCannotStartFailsOnlyItsOwnRun(t *testing.T) {
   steps: [{image: busybox, volumeMounts: [{name: v, mountPath: /etc/group}], script: echo}]}`))
 	s.create(runYAML("TaskRun", "directory", `taskSpec: {steps: [{image: busybox, workingDir: /etc/passwd, script: echo}]}`))
 	s.completes("taskrun/mount", "", reason, "etc/group")
-	s.completes("taskrun/directory", "", "not a directory")
+	s.completes("taskrun/directory", "", "ot a directory") // runc writes "not", and crun "Not"
 	require.Equal(t, initContainers("after"), before)
 }
 
