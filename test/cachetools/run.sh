@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 
 tools=$PWD/.build/cache-tools
-packages='ccache=4 gradle=9 maven=3.9 nodejs=24 pip>=26.2 rust'
+packages='ccache=4 gradle=9 maven=3.9 nodejs=26 pip>=26.2 rust'
 if [ "$(cat "$tools/packages" 2>/dev/null)" != "$packages" ]; then
   client=$(type -P micromamba || type -P mamba || type -P conda) || die "the build tools come from conda-forge; install micromamba"
   rm -rf "$tools"
