@@ -11,6 +11,7 @@
 //  4. Every storable object converts, unless its annotations would grow too large. One
 //     failure would fail a whole list, so nested type errors are left to validation.
 //  5. Fields preserved for one kind are ignored on another, such as a Task's on a TaskRun.
+//  6. A [Memo] gives the same result as [Convert], whatever it has converted before.
 //
 // The rules match Tekton's, except that a bundle reference survives a round trip.
 package conversion

@@ -29,7 +29,7 @@ func FuzzUnmarshal(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var wantObject map[string]any
 		wantErr := kjson.Unmarshal(raw, &wantObject)
-		if got, err := Object(raw); fmt.Sprint(err) != fmt.Sprint(wantErr) || !reflect.DeepEqual(got, wantObject) {
+		if got, err := Object(raw, nil); fmt.Sprint(err) != fmt.Sprint(wantErr) || !reflect.DeepEqual(got, wantObject) {
 			t.Errorf("Object(%s) = %#v, %v; want %#v, %v", raw, got, err, wantObject, wantErr)
 		}
 		for _, initial := range []any{
@@ -54,7 +54,7 @@ func FuzzUnmarshal(f *testing.F) {
 
 func TestOpaqueValueSurvivesARoundTrip(t *testing.T) {
 	const text = `{"a":{"b":{"z":1,"y":2}},"b":[1]}`
-	got, err := Object([]byte(text), "a", "b")
+	got, err := Object([]byte(text), Opaque{"a": {"b": nil}})
 	want := map[string]any{"a": map[string]any{"b": json.RawMessage(`{"z":1,"y":2}`)}, "b": []any{int64(1)}}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("got %#v, %v, want %#v", got, err, want)

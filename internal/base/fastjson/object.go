@@ -9,9 +9,12 @@ import (
 	kjson "sigs.k8s.io/json"
 )
 
-// Object decodes a JSON object into a map, as [Unmarshal] does. The value under the nested keys opaquePath may stay an undecoded json.RawMessage.
-func Object(raw []byte, opaquePath ...string) (object map[string]any, err error) {
-	fast := untypedValue{opaquePath: opaquePath}
+// Opaque selects fields that need not be decoded. A name with a nil value selects that field, and any other value selects fields inside it.
+type Opaque map[string]Opaque
+
+// Object decodes a JSON object into a map, as [Unmarshal] does. The values that opaque selects may stay undecoded json.RawMessages.
+func Object(raw []byte, opaque Opaque) (object map[string]any, err error) {
+	fast := untypedValue{opaque: opaque}
 	if jsonv2.Unmarshal(raw, &fast) == nil {
 		if object, ok := fast.value.(map[string]any); ok {
 			return object, nil
@@ -22,20 +25,20 @@ func Object(raw []byte, opaquePath ...string) (object map[string]any, err error)
 }
 
 type untypedValue struct {
-	value      any
-	opaquePath []string
+	value  any
+	opaque Opaque
 }
 
 func (u *untypedValue) UnmarshalJSONFrom(d *jsontext.Decoder) (err error) {
-	u.value, err = readValue(d, u.opaquePath)
+	u.value, err = readValue(d, u.opaque)
 	return err
 }
 
-func readValue(d *jsontext.Decoder, opaquePath []string) (value any, _ error) {
+func readValue(d *jsontext.Decoder, opaque Opaque) (value any, _ error) {
 	token, err := d.ReadToken()
 	switch token.Kind() {
 	case '{':
-		return readObject(d, opaquePath)
+		return readObject(d, opaque)
 	case '[':
 		list := []any{}
 		for d.PeekKind() != ']' {
@@ -62,22 +65,20 @@ func readValue(d *jsontext.Decoder, opaquePath []string) (value any, _ error) {
 	}
 }
 
-func readObject(d *jsontext.Decoder, opaquePath []string) (map[string]any, error) {
+func readObject(d *jsontext.Decoder, opaque Opaque) (map[string]any, error) {
 	object := map[string]any{}
 	for {
 		token, err := d.ReadToken()
 		if err != nil || token.Kind() == '}' {
 			return object, err
 		}
-		switch name := token.String(); {
-		case len(opaquePath) == 0 || name != opaquePath[0]:
-			object[name], err = readValue(d, nil)
-		case len(opaquePath) > 1:
-			object[name], err = readValue(d, opaquePath[1:])
-		default:
+		name := token.String()
+		if inside, selected := opaque[name]; selected && inside == nil {
 			var raw jsontext.Value
 			raw, err = d.ReadValue()
 			object[name] = json.RawMessage(bytes.Clone(raw))
+		} else {
+			object[name], err = readValue(d, inside)
 		}
 		if err != nil {
 			return nil, err

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/internal/api/conversion"
-	"millrace/internal/base/fastjson"
 )
 
 // conversionAPIVersion is the apiVersion of a ConversionReview. The review types are declared here
@@ -38,7 +37,7 @@ type conversionResponse struct {
 
 // handleConversion responds to a ConversionReview. maxOutputBytes bounds the converted objects'
 // total bytes, because compressed annotations can expand greatly. Any error is an *httpError.
-func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
+func handleConversion(memo *conversion.Memo, body []byte, maxOutputBytes int64) (any, error) {
 	var review conversionReview
 	if err := decodeReview(body, conversionAPIVersion, "ConversionReview", &review, &review.TypeMeta); err != nil {
 		return nil, err
@@ -51,7 +50,7 @@ func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 	review.Request, review.Response = nil, resp
 	for i, raw := range request.Objects {
 		request.Objects[i] = nil // frees the input early, since lists are large
-		converted, err := convertObject(raw, request.DesiredAPIVersion)
+		converted, err := memo.Convert(raw, request.DesiredAPIVersion)
 		if maxOutputBytes -= int64(len(converted)); err == nil && maxOutputBytes < 0 {
 			err = errors.New("the converted objects are too large: request fewer at once")
 		}
@@ -64,24 +63,4 @@ func handleConversion(body []byte, maxOutputBytes int64) (any, error) {
 		resp.ConvertedObjects = append(resp.ConvertedObjects, converted)
 	}
 	return review, nil
-}
-
-// convertObject converts one object. A conversion error names the object.
-func convertObject(raw []byte, toVersion string) ([]byte, error) {
-	const managedFields = "managedFields" // this field is large and needs no conversion, so it is copied without being decoded
-	object, err := fastjson.Object(raw, "metadata", managedFields)
-	if err != nil {
-		return nil, fmt.Errorf("invalid JSON object: %w", err)
-	}
-	metadata, _ := object["metadata"].(map[string]any)
-	managers, managed := metadata[managedFields]
-	delete(metadata, managedFields)
-	converted, err := conversion.Convert(object, toVersion)
-	if err != nil {
-		return nil, fmt.Errorf("%v %v/%v: %w", object["kind"], metadata["namespace"], metadata["name"], err)
-	}
-	if metadata, ok := converted["metadata"].(map[string]any); ok && managed {
-		metadata[managedFields] = managers
-	}
-	return json.Marshal(converted)
 }

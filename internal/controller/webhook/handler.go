@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
+	"millrace/internal/api/conversion"
 	"millrace/internal/api/validation"
 )
 
@@ -112,7 +113,8 @@ func NewHandler(cfg Config) http.Handler {
 	})
 	add(pathKeepSpec, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return keepSpec(req, cfg.Options().Defaults) }))
 	add(pathCancel, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return admissionResult{patch: safeCancellation(req)} }))
-	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(body, cfg.ConversionLimit) })
+	memo := new(conversion.Memo)
+	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(memo, body, cfg.ConversionLimit) })
 	return mux
 }
 

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/api/conversion"
 	"millrace/internal/api/validation"
 	"millrace/test/util/require"
 )
@@ -59,7 +60,7 @@ func admitObject(t *testing.T, document string) string {
 	kind := meta.GroupVersionKind()
 	if _, err := newKindTable().find(kind); err != nil {
 		kind.Version = crds.Version
-		raw, err = convertObject(raw, crds.APIVersion)
+		raw, err = new(conversion.Memo).Convert(raw, crds.APIVersion)
 		require.NoError(t, err)
 	}
 	errs, _ := Admit(kind, raw, validation.Options{})

@@ -35,7 +35,7 @@ func normalize[T any](raw []byte, o fields.Options) normalizedObject {
 	if hasTooManyValues(raw) {
 		return normalizedObject{raw: raw}
 	}
-	object, err := fastjson.Object(raw)
+	object, err := fastjson.Object(raw, nil)
 	if err != nil {
 		return normalizedObject{raw: raw}
 	}

@@ -31,7 +31,7 @@ func admitReview(t *testing.T, document string, r review) string {
 	require.NoError(t, err)
 	var meta metav1.TypeMeta
 	decode(t, string(raw), &meta)
-	if raw, err = convertObject(raw, crds.APIVersion); err != nil {
+	if raw, err = new(conversion.Memo).Convert(raw, crds.APIVersion); err != nil {
 		t.Fatal(err)
 	}
 	r.kind, r.requestVersion, r.object = meta.Kind, meta.GroupVersionKind().Version, string(raw)
@@ -132,7 +132,7 @@ func TestUpdateKeepsObsoleteV1beta1FieldsThatAreAlreadyStored(t *testing.T) {
 		object := func(spec string) string {
 			return fmt.Sprintf(`{"apiVersion":"tekton.dev/%s","kind":%q,"metadata":{"name":"x"},"spec":{%s}}`, c.version, c.kind, spec)
 		}
-		old, err := convertObject([]byte(object(c.spec)), crds.APIVersion)
+		old, err := new(conversion.Memo).Convert([]byte(object(c.spec)), crds.APIVersion)
 		require.NoError(t, err)
 		got := admitReview(t, object(c.spec+","+c.edit), review{operation: "UPDATE", old: string(old), fieldValidation: metav1.FieldValidationStrict})
 		if !strings.HasPrefix(got, "warned") || !strings.Contains(got, c.edit) {

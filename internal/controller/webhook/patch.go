@@ -29,7 +29,7 @@ func createPatch(original, before, after []byte) ([]patchOperation, error) {
 	var trees [3]map[string]any
 	for i, raw := range [][]byte{original, before, after} {
 		var err error
-		if trees[i], err = fastjson.Object(raw); err != nil {
+		if trees[i], err = fastjson.Object(raw, nil); err != nil {
 			return nil, fmt.Errorf("decode the object to patch: %w", err)
 		}
 	}

@@ -26,7 +26,7 @@ workqueue: [internal/base/hook]
 
 # API types, admission and the entrypoint.
 crds: [internal/api/fields, internal/base/fastjson]
-internal/api/conversion: [crds]
+internal/api/conversion: [crds, internal/base/fastjson]
 internal/api/defaulting: [crds]
 internal/api/expression: [test/util/cputime]
 internal/api/fields: [internal/base/editdistance]
