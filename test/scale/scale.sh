@@ -2,8 +2,8 @@
 # make bench WHAT=scale: measures the controller against a temporary cluster with kwok nodes.
 #   KEEP=1         keep the cluster for the next call
 #   ONLY=PATTERN   only the parts whose names match: taskruns-few, floor, taskruns-many,
-#                  pipelineruns, lease, completed
-#   ROUNDS=5       how often taskruns-few and floor (bare pods) alternate
+#                  pipelineruns, chain, lease, completed
+#   ROUNDS=5       how often taskruns-few and floor (bare pods) alternate, and the short and the long chain
 #   BASELINE=REV   also alternate with the controller of that commit, and compare CPU and peak memory
 #   RUNS=200       the number of runs in each part, for a quick trial
 #   SHARDS=1       only measure one, two and four shards with 200 namespaces (make bench WHAT=shards);

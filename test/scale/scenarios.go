@@ -16,6 +16,8 @@ const (
 	baseline  = "baseline" // like taskruns-few, but runs the controller binary given by the flag -baseline
 	many      = "taskruns-many"
 	pipelines = "pipelineruns"
+	short     = "chain-short"
+	long      = "chain-long" // measured in turn with chain-short
 	lease     = "lease"
 	completed = "completed"
 )
@@ -41,6 +43,10 @@ func (s benchEnv) workloads() []benchmark.Workload {
 		once(scenario(many, thousands(large)+" TaskRuns", s.load, batch{name: "many", runs: large})),
 		once(scenario(pipelines, fmt.Sprintf("%s PipelineRuns of %d", thousands(pipelineRuns), pipelineTasks), s.load,
 			batch{name: "pipelines", runs: pipelineRuns, pipelines: true})),
+		{Name: short, Rounds: s.Rounds, Sides: []benchmark.Side{
+			scenario(short, fmt.Sprint("Chain of ", shortChain), s.chain, shortChain),
+			scenario(long, fmt.Sprint("Chain of ", longChain), s.chain, longChain),
+		}},
 		once(scenario(lease, thousands(beside)+" completed", s.regainLease, beside)),
 		once(scenario(completed, thousands(finished)+" completed", s.amongCompleted, finished)),
 	}

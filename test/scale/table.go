@@ -78,6 +78,7 @@ func targets(all benchmark.Results) []benchmark.Target {
 		benchmark.AtMost("API server CPU relative to the smaller batch", large.Ratio(small, "api-cpu-each"), 1.2),
 		benchmark.AtMost("Controller CPU relative to the baseline release", small.Ratio(earlier, "cpu-each"), 0.6),
 		benchmark.AtMost("Peak memory relative to the baseline release", small.Ratio(earlier, "rss-peak"), 1.1),
+		benchmark.AtMost("Controller CPU for the long chain relative to the short one", all.Of(short, long).Ratio(all.Of(short, short), "cpu"), 12),
 		benchmark.AtMost("Work resumes after a lost Lease, s", all.Of(lease, lease).Median("resume-max"), 5),
 		benchmark.AtMost("Idle memory, MiB", finished.Median("rss-rest"), 160),
 		benchmark.AtMost("Cold restart after SIGKILL, s", finished.Median("after-crash"), 20),
