@@ -24,7 +24,7 @@ func BenchmarkAdvice(b *testing.B) {
 			dir := b.TempDir()
 			benchShell(b, "", "testdata/builds/sources.sh "+build.Name+" "+dir)
 			build.Mounts["repo"], build.setUp, build.Guess = dir+"/repo", setUp{Cache: true, Prestart: true}, true
-			c := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir)
+			c := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir, build.Mounts)
 			c.reservedBy(b, build)
 			b.ReportMetric(c.reservedBy(b, build), "MiB-before")
 			out := benchShell(b, "", cli+" resources build -n bench-builds")

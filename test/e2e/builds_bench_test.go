@@ -4,7 +4,9 @@ package e2e
 
 import (
 	"cmp"
+	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -14,6 +16,8 @@ import (
 	"testing"
 	"text/template"
 	"time"
+
+	"millrace/test/util/benchmark"
 )
 
 // A realBuild is the data of testdata/builds/run.yaml.tmpl. Its last task checks that the output has the edit.
@@ -39,7 +43,6 @@ type buildTask struct{ Name, Script string }
 // A setUp says how a run is made faster.
 type setUp struct {
 	Cache, Prestart bool
-	Released        bool   // the controller may not know the tools' names, so the run caches Dirs
 	Volume          string // the directory of the host that keeps the caches
 }
 
@@ -92,16 +95,49 @@ type buildCluster struct {
 	kubeconfig, mirror string
 }
 
-func newBuildCluster(b *testing.B, kubeconfig, dir string) buildCluster {
+// newBuildCluster serves the packages in dir/mirror, and gives the steps access to the directories in claims.
+func newBuildCluster(b *testing.B, kubeconfig, dir string, claims map[string]string) buildCluster {
 	b.Helper()
 	b.Setenv("KUBECONFIG", kubeconfig)
-	c := buildCluster{startPlainRegistry(b), kubeconfig, serveOnNode(b, http.FileServer(http.Dir(dir+"/mirror")))}
+	password := rand.Text() // a word would occur in the cached files, and keep them from being saved
+	c := buildCluster{startRegistryWithPassword(b, password), kubeconfig, serveOnNode(b, http.FileServer(http.Dir(dir+"/mirror")))}
 	benchShell(b, "", `kubectl -n tekton-pipelines patch configmap config-defaults -p '{"data": {"workspace-plain-http": "`+c.host+`"}}'`)
 	benchShell(b, "", "k create namespace bench-builds")
 	b.Cleanup(func() { benchShell(b, "", "k delete namespace bench-builds") })
-	benchShell(b, "", "k create secret docker-registry login --docker-username=ci --docker-password=canary --docker-server="+c.host+`
+	benchShell(b, "", "k create secret docker-registry login --docker-username=ci --docker-password="+password+" --docker-server="+c.host+`
 k wait --for=create serviceaccount/default; k patch serviceaccount default -p '{"secrets": [{"name": "login"}]}'`)
+	c.claim(b, claims)
 	return c
+}
+
+// claim creates a PVC for each directory of the host, with the directory's key as its name. A pod with a hostPath is not prestarted.
+func (c buildCluster) claim(b *testing.B, dirs map[string]string) {
+	b.Helper()
+	const shape = `storageClassName: "", accessModes: [ReadWriteMany]`
+	for name, dir := range dirs {
+		volume := benchShell(b, fmt.Sprintf(`---
+{apiVersion: v1, kind: PersistentVolume, metadata: {generateName: bench-}, spec: {%s, capacity: {storage: 1Gi},
+  persistentVolumeReclaimPolicy: Retain, hostPath: {path: %q, type: Directory}, claimRef: {namespace: bench-builds, name: %s}}}`, shape, dir, name),
+			"kubectl create -o name -f -")
+		b.Cleanup(func() { benchShell(b, "", c.kubectl()+" delete --wait=false "+volume) })
+		benchShell(b, fmt.Sprintf(`---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: %s}, spec: {%s, resources: {requests: {storage: 1Gi}}}}`, name, shape),
+			"k create -f -")
+	}
+	benchShell(b, "", "k wait pvc --all --for=jsonpath={.status.phase}=Bound")
+}
+
+// kubectl returns the command for a cleanup, which may run after KUBECONFIG has changed.
+func (c buildCluster) kubectl() string { return "kubectl --kubeconfig '" + c.kubeconfig + "'" }
+
+// tune gives the engine its fastest feature flags until the benchmark ends.
+func (c buildCluster) tune(b *testing.B) {
+	b.Helper()
+	setFlags := func(tuned bool) {
+		benchShell(b, benchmark.FeatureFlags(tuned), c.kubectl()+" -n tekton-pipelines patch configmap feature-flags --patch-file /dev/stdin")
+	}
+	setFlags(true)
+	b.Cleanup(func() { setFlags(false) })
 }
 
 func (c buildCluster) manifest(b *testing.B, build realBuild) string {
@@ -121,10 +157,17 @@ func (c buildCluster) run(b *testing.B, side string, build realBuild) float64 {
 	manifest, start := c.manifest(b, build), time.Now()
 	benchShell(b, manifest, "k create -f -; k wait pipelinerun/build --for=jsonpath={.status.completionTime} --timeout=30m")
 	seconds := time.Since(start).Seconds()
-	fmt.Printf("%s %s %.1f s %s\n", build.Name, side, seconds, benchShell(b, "", `
+	if build.Prestart && benchShell(b, "", `k get pods -o jsonpath='{.items[*].metadata.annotations.millrace\.dev/late-values}'`) == "" {
+		b.Fatalf("%s: no pod was prestarted: %s", side, benchShell(b, "", "k get events --field-selector type=Warning"))
+	}
+	reports := benchShell(b, "", `
 k wait pipelinerun/build --for=condition=Succeeded --timeout=0 >/dev/null || { k get taskruns; k logs -l tekton.dev/taskRun --all-containers; false; } >&2
 k get taskruns -o jsonpath='{.items[*].status.annotations.millrace\.dev/cache-reports}'
-k delete pipelinerun build --cascade=foreground >/dev/null; sync`))
+k delete pipelinerun build --cascade=foreground >/dev/null; sync`)
+	fmt.Printf("%s %s %.1f s %s\n", build.Name, side, seconds, reports)
+	if strings.Contains(reports, `"warning"`) {
+		b.Fatalf("%s: a cache was not restored or saved", side)
+	}
 	return seconds
 }
 
@@ -146,15 +189,20 @@ type side struct {
 func (build realBuild) sides(b *testing.B, dir string) (sides []side) {
 	b.Helper()
 	volume := cmp.Or(os.Getenv("VOLUME"), dir+"/volume")
-	for name := range build.Dirs { // a pod that may create a hostPath is not prestarted
-		benchShell(b, "", "mkdir -p "+volume+"/"+name)
+	dirs := maps.Clone(build.Mounts)
+	for name := range build.Dirs {
+		dirs[name] = volume + "/" + name
+		benchShell(b, "", "mkdir -p "+dirs[name])
 	}
-	ours := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir)
+	ours := newBuildCluster(b, os.Getenv("KUBECONFIG"), dir, dirs)
 	if kubeconfig := os.Getenv("TEKTON"); kubeconfig != "" {
-		sides = append(sides, side{"tekton-volume", newBuildCluster(b, kubeconfig, dir), setUp{Volume: volume}})
+		theirs := newBuildCluster(b, kubeconfig, dir, dirs)
+		theirs.tune(b)
+		sides = append(sides, side{"tekton-tuned-volume", theirs, setUp{Volume: volume}})
 	}
-	if kubeconfig := os.Getenv("RELEASED"); kubeconfig != "" {
-		sides = append(sides, side{"released-caches-prestart", newBuildCluster(b, kubeconfig, dir), setUp{Cache: true, Prestart: true, Released: true}})
+	if kubeconfig := os.Getenv("BASELINE"); kubeconfig != "" {
+		base := newBuildCluster(b, kubeconfig, dir, dirs)
+		sides = append(sides, side{"baseline-caches", base, setUp{Cache: true}}, side{"baseline-caches-prestart", base, setUp{Cache: true, Prestart: true}})
 	}
 	return append(sides, side{"volume-prestart", ours, setUp{Volume: volume, Prestart: true}},
 		side{"caches", ours, setUp{Cache: true}}, side{"caches-prestart", ours, setUp{Cache: true, Prestart: true}})

@@ -31,11 +31,16 @@ type testRegistry struct{ host, storage string }
 // startPlainRegistry starts a registry with plain HTTP and basic authentication.
 func startPlainRegistry(tb testing.TB) testRegistry {
 	tb.Helper()
-	password, err := bcrypt.GenerateFromPassword([]byte("canary"), bcrypt.MinCost)
+	return startRegistryWithPassword(tb, "canary")
+}
+
+func startRegistryWithPassword(tb testing.TB, password string) testRegistry {
+	tb.Helper()
+	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return startRegistry(tb, 5002, "", "htpasswd: {realm: test, path: users}", map[string][]byte{"users": fmt.Appendf(nil, "ci:%s\n", password)})
+	return startRegistry(tb, 5002, "", "htpasswd: {realm: test, path: users}", map[string][]byte{"users": fmt.Appendf(nil, "ci:%s\n", hash)})
 }
 
 // startSecureRegistry starts an HTTPS registry with token authentication. Its certificate is signed by the CA in the file $REGISTRY_CA.
