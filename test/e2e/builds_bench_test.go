@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"maps"
+	mathrand "math/rand/v2"
 	"net/http"
 	"os"
 	"os/exec"
@@ -18,6 +19,7 @@ import (
 	"time"
 
 	"millrace/test/util/benchmark"
+	"millrace/test/util/testcluster"
 )
 
 // A realBuild is the data of testdata/builds/run.yaml.tmpl. Its last task checks that the output has the edit.
@@ -154,6 +156,10 @@ func (c buildCluster) manifest(b *testing.B, build realBuild) string {
 func (c buildCluster) run(b *testing.B, side string, build realBuild) float64 {
 	b.Helper()
 	b.Setenv("KUBECONFIG", c.kubeconfig)
+	// A run ends when the kubelet polls its containers. Without a random pause, the next would always start at the same point of that second.
+	if err := testcluster.Sleep(b.Context(), mathrand.N(time.Second)); err != nil {
+		b.Fatal(err)
+	}
 	manifest, start := c.manifest(b, build), time.Now()
 	benchShell(b, manifest, "k create -f -; k wait pipelinerun/build --for=jsonpath={.status.completionTime} --timeout=30m")
 	seconds := time.Since(start).Seconds()
