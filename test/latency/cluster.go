@@ -32,6 +32,7 @@ type cluster struct {
 	version     string // the Kubernetes version, such as 1.34
 	namespace   string
 	hasGitLogin bool             // every ServiceAccount lists the Secret gitLogin
+	isTuned     bool             // see setFlags
 	bundle      string           // the reference of the build pipeline's Tasks, once they are published
 	idleRates   benchmark.Sample // the cost of one idle second
 }
@@ -69,11 +70,22 @@ func (c *cluster) addGitLogin(ctx context.Context) error {
 	return err
 }
 
+// setFlags gives the engine its fastest feature flags, or the default ones. After a change, it waits for the engine to read them.
+func (c *cluster) setFlags(ctx context.Context, tuned bool) error {
+	if c.isTuned == tuned {
+		return nil
+	}
+	c.isTuned = tuned
+	patch := []byte(benchmark.FeatureFlags(tuned))
+	_, err := c.CoreV1().ConfigMaps(testcluster.SystemNamespace).Patch(ctx, "feature-flags", types.MergePatchType, patch, metav1.PatchOptions{})
+	return errors.Join(err, testcluster.Sleep(ctx, time.Second))
+}
+
 func (c *cluster) close(ctx context.Context) {
 	if _, err := os.Stat(c.Kubeconfig); err != nil {
 		return // the scale workload has removed the cluster
 	}
-	if err := c.DeleteNamespace(ctx, c.namespace); err != nil {
+	if err := errors.Join(c.setFlags(context.WithoutCancel(ctx), false), c.DeleteNamespace(ctx, c.namespace)); err != nil {
 		log.Print(err)
 	}
 }

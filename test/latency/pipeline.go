@@ -18,8 +18,10 @@ import (
 const (
 	bare          = "Bare pods"
 	tekton        = "Tekton"
+	tunedTekton   = "Tekton, tuned"
 	released      = "Release"
 	current       = "Millrace"
+	tuned         = "Millrace, tuned"
 	prestart      = "With prestart"
 	baseline      = "Baseline with prestart"
 	plainBaseline = "Baseline"
@@ -57,7 +59,8 @@ func comparePipelines(ctx context.Context, args []string) error {
 	// The setups are measured in this order, which alternates between this checkout's cluster and the other clusters.
 	clusters := map[string]*cluster{}
 	for _, each := range []struct{ name, kubeconfig string }{
-		{bare, *ours}, {released, *earlier}, {plainBaseline, *base}, {current, *ours}, {tekton, *theirs}, {baseline, *base}, {prestart, *ours},
+		{bare, *ours}, {released, *earlier}, {plainBaseline, *base}, {current, *ours}, {tekton, *theirs}, {tuned, *ours}, {tunedTekton, *theirs},
+		{baseline, *base}, {prestart, *ours},
 	} {
 		if each.kubeconfig == "" {
 			continue
@@ -92,9 +95,9 @@ func (c *comparison) prepare(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			c.titles[tekton] = tekton + " " + version
+			c.titles[tekton], c.titles[tunedTekton] = tekton+" "+version, tekton+" "+version+", tuned"
 		}
-		if s.name == bare || s.name == prestart || s.name == baseline {
+		if slices.Contains([]string{bare, tuned, tunedTekton, prestart, baseline}, s.name) {
 			continue // they share another side's cluster
 		}
 		if err := s.addGitLogin(ctx); err != nil {
@@ -128,6 +131,9 @@ func (c *comparison) sidesOf(w workload) (sides []benchmark.Side) {
 		sides = append(sides, benchmark.Side{
 			Name: s.name, Title: c.titles[s.name],
 			Measure: func(ctx context.Context, round int) (benchmark.Sample, error) {
+				if err := s.setFlags(ctx, s.name == tuned || s.name == tunedTekton); err != nil {
+					return nil, err
+				}
 				// The kubelet polls containers once a second. Wait a random time, so that the samples do not all start at the same point in that cycle.
 				if err := testcluster.Sleep(ctx, rand.N(time.Second)); err != nil {
 					return nil, err

@@ -3,7 +3,8 @@
 # this checkout in the other, measures, and removes the clusters.
 #   BINARIES=packaged   Kubernetes 1.33 instead of 1.37; both can be measured at the same time
 #   IMAGE_VOLUMES=0     both controllers use an init container, even on 1.37
-#   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it; the workload scale removes that cluster
+#   TEKTON=KUBECONFIG   also measure Tekton, on a devcluster that already runs it; the benchmark changes its feature flags,
+#                       and the workload scale removes that cluster
 #   ONLY=PATTERN        only the workloads that match: noop, chain, pull, typical, steps, build, scale
 #   BUILDS=300          the builds that scale starts; the number of completed ones changes in proportion
 #   RELEASED=0          leave out the earlier release

@@ -62,24 +62,25 @@ func (r row) cell(result benchmark.Result) string {
 func targets(results benchmark.Results) []benchmark.Target {
 	of := func(workload, side string) float64 { return results.Of(workload, side).Median(total) }
 	toTekton := func(workload, value string) float64 {
-		return results.Of(workload, current).Ratio(results.Of(workload, tekton), value)
+		return results.Of(workload, current).Ratio(results.Of(workload, tunedTekton), value)
 	}
 	toRelease := func(value string) float64 {
 		return results.Of("scale", current).Ratio(results.Of("scale", released), value)
 	}
 	return []benchmark.Target{
 		benchmark.AtMost("`noop`, s above a bare pod", of("noop", current)-of("noop", bare), 0.3),
-		benchmark.AtMost("`chain`, relative to Tekton", toTekton("chain", total), 0.3),
-		benchmark.AtMost("`chain` with prestart, relative to Tekton", of("chain", prestart)/of("chain", tekton), 0.2),
-		benchmark.AtMost("`typical` with prestart, relative to Tekton", of("typical", prestart)/of("typical", tekton), 0.25),
+		benchmark.AtMost("`chain`, relative to the tuned Tekton", toTekton("chain", total), 0.3),
+		benchmark.AtMost("`chain` with prestart, relative to the tuned Tekton", of("chain", prestart)/of("chain", tunedTekton), 0.2),
+		benchmark.AtMost("`typical`, relative to the tuned Tekton", toTekton("typical", total), 0.33),
+		benchmark.AtMost("`typical` with prestart, relative to the tuned Tekton", of("typical", prestart)/of("typical", tunedTekton), 0.2),
 		benchmark.AtMost("`typical` with prestart, relative to the baseline", of("typical", prestart)/of("typical", baseline), 1),
 		benchmark.AtMost("`typical`, relative to the baseline", of("typical", current)/of("typical", plainBaseline), 1.03),
 		benchmark.AtMost("`build`, relative to the baseline", of("build", current)/of("build", plainBaseline), 1.03),
 		benchmark.AtMost("`steps`, relative to the release", of("steps", current)/of("steps", released), 1),
-		benchmark.AtMost("`build`, etcd bytes relative to Tekton", toTekton("build", etcdTotal), 0.33),
-		benchmark.AtMost("`build`, API server CPU relative to Tekton", toTekton("build", apiCPU), 0.25),
-		benchmark.AtMost("`build`, engine CPU relative to Tekton", toTekton("build", engineCPU), 0.1),
-		benchmark.AtMost("`scale`, engine memory relative to Tekton", toTekton("scale", engineMemory), 0.2),
+		benchmark.AtMost("`build`, etcd bytes relative to the tuned Tekton", toTekton("build", etcdTotal), 0.33),
+		benchmark.AtMost("`build`, API server CPU relative to the tuned Tekton", toTekton("build", apiCPU), 0.25),
+		benchmark.AtMost("`build`, engine CPU relative to the tuned Tekton", toTekton("build", engineCPU), 0.1),
+		benchmark.AtMost("`scale`, engine memory relative to Tekton", results.Of("scale", current).Ratio(results.Of("scale", tekton), engineMemory), 0.2),
 		benchmark.AtMost("`scale`, API server CPU relative to the release", toRelease(apiCPU), 0.4),
 		benchmark.AtMost("`scale`, etcd bytes relative to the release", toRelease(etcdTotal), 0.6),
 	}
@@ -90,7 +91,7 @@ func report(measured benchmark.Results) string {
 	if len(measured) == 0 {
 		return ""
 	}
-	sides := []string{bare, tekton, released, current, prestart}
+	sides := []string{bare, tekton, tunedTekton, released, current, tuned, prestart}
 	if slices.ContainsFunc(measured, func(r benchmark.Result) bool { return r.Side == plainBaseline }) {
 		sides = append(sides, plainBaseline, baseline)
 	}
@@ -106,7 +107,11 @@ func section() benchmark.Section {
 		var text strings.Builder
 		fmt.Fprintf(&text, "Medians on %d cores, with the number of samples in parentheses.\n\n", stored[0].Cores)
 		for _, cluster := range slices.Sorted(maps.Keys(byCluster)) {
-			text.WriteString(medians(byCluster[cluster], bare, tekton, current, prestart).Markdown())
+			results := byCluster[cluster]
+			sides := slices.DeleteFunc([]string{bare, tekton, tunedTekton, current, tuned, prestart}, func(side string) bool {
+				return !slices.ContainsFunc(results, func(r benchmark.Result) bool { return r.Side == side })
+			})
+			text.WriteString(medians(results, sides...).Markdown())
 		}
 		return text.String()
 	}}

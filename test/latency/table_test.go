@@ -19,14 +19,14 @@ func TestReportComparesWithBarePodsTektonAndTheRelease(t *testing.T) {
 		return benchmark.Result{Workload: workload, Side: side, Rounds: 1, Samples: []benchmark.Sample{{total: value}}}
 	}
 	got := regexp.MustCompile(`  +`).ReplaceAllString(report(benchmark.Results{
-		of("noop", bare, 2), of("noop", current, 2.5), of("chain", tekton, 20), of("chain", current, 8), of("chain", prestart, 4),
+		of("noop", bare, 2), of("noop", current, 2.5), of("chain", tunedTekton, 20), of("chain", current, 8), of("chain", prestart, 4),
 		of("steps", released, 5), of("steps", current, 4),
 	}), " | ")
 	for _, want := range []string{
-		"`chain`, s | – | 20.0 (1) | – | 8.0 (1) | 4.0 (1)",
+		"`chain`, s | – | – | 20.0 (1) | – | 8.0 (1) | – | 4.0 (1)",
 		"`noop`, s above a bare pod | 0.5 | ≤ 0.3 | missed",
-		"`chain`, relative to Tekton | 0.4 | ≤ 0.3 | missed",
-		"`chain` with prestart, relative to Tekton | 0.2 | ≤ 0.2 | met",
+		"`chain`, relative to the tuned Tekton | 0.4 | ≤ 0.3 | missed",
+		"`chain` with prestart, relative to the tuned Tekton | 0.2 | ≤ 0.2 | met",
 		"`steps`, relative to the release | 0.8 | ≤ 1 | met",
 	} {
 		if !strings.Contains(got, want+"\n") {

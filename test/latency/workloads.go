@@ -27,15 +27,20 @@ type workload struct {
 }
 
 // workloads returns all workloads, in the order of the results table. Their targets are in table.go.
+// Only noop and typical show what the feature flags gain. The others compare Millrace's defaults with the tuned Tekton, except scale.
 func workloads() []workload {
 	return []workload{
 		{name: "noop", without: []string{released, prestart}, measure: noop, rows: []row{{total, "s", "%.2f"}}},
-		{name: "chain", without: []string{released}, measure: chainWithoutPulls, rows: []row{{total, "s", "%.1f"}}},
-		{name: "pull", without: []string{bare, released}, measure: chainWithPulls, rows: []row{{total, "s", "%.1f"}}},
-		{name: "typical", without: []string{bare, released}, measure: typical, rows: []row{{total, "s", "%.1f"}}},
-		{name: "steps", without: []string{bare, prestart}, measure: manySteps, rows: []row{{total, "s", "%.2f"}}},
-		{name: "build", without: []string{bare, released, prestart}, measure: build, rows: append([]row{{total, "s", "%.1f"}}, costRows()...)},
-		{name: "scale", without: []string{bare, prestart}, rounds: 1, measure: scale, rows: slices.Concat(
+		{name: "chain", without: []string{tekton, released, tuned}, measure: chainWithoutPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "pull", without: []string{bare, tekton, released, tuned}, measure: chainWithPulls, rows: []row{{total, "s", "%.1f"}}},
+		{name: "typical", without: []string{bare, released}, measure: typical, rows: []row{
+			{total, "s", "%.1f"}, {inEngine, "s of that in the engine", "%.2f"}, {inScheduler, "s to schedule pods and bind the PVC", "%.2f"},
+			{inStart, "s to start pods", "%.2f"}, {inReport, "s to report exits", "%.2f"},
+		}},
+		{name: "steps", without: []string{bare, tekton, tuned, prestart}, measure: manySteps, rows: []row{{total, "s", "%.2f"}}},
+		{name: "build", without: []string{bare, tekton, released, tuned, prestart}, measure: build,
+			rows: append([]row{{total, "s", "%.1f"}}, costRows()...)},
+		{name: "scale", without: []string{bare, tunedTekton, tuned, prestart}, rounds: 1, measure: scale, rows: slices.Concat(
 			[]row{{storedTotal, "KB of one completed build", "%.0f"}, {storedPods, "KB of its pods", "%.0f"}},
 			[]row{{startupSeconds, "s until the restarted engine is idle", "%.0f"}, {idleMemory, "engine memory then, MiB", "%.0f"}},
 			[]row{{total, "s to start the builds", "%.0f"}}, costRows(), []row{{enginePeak, "engine peak memory, MiB", "%.0f"}})},
@@ -77,18 +82,27 @@ func noop(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 //go:embed typical.yaml
 var typicalRun []byte
 
-// typical measures the overhead of typical.yaml.
+// typical measures the overhead of typical.yaml, and where it arises.
 func typical(ctx context.Context, s side, name string) (benchmark.Sample, error) {
-	const criticalPath = 8 * time.Second
+	const work = 2 * time.Second
+	stages := []stage{{[]string{"clone"}, work}, {[]string{"lint", "test"}, work}, {[]string{"build"}, work}, {[]string{"deploy"}, work}, {[]string{"notify"}, 0}}
 	var run struct {
 		Spec object `json:"spec"`
 	}
 	if err := yaml.Unmarshal(typicalRun, &run); err != nil {
 		return nil, err
 	}
+	stop, err := s.recordTimeline(ctx, name)
+	if err != nil {
+		return nil, err
+	}
 	start := time.Now()
-	_, err := s.run(ctx, "PipelineRun", name, run.Spec)
-	return benchmark.Sample{total: (time.Since(start) - criticalPath).Seconds()}, err
+	_, err = s.run(ctx, "PipelineRun", name, run.Spec)
+	end := time.Now()
+	if times := stop(); err == nil {
+		return times.divide(stages, start, end)
+	}
+	return nil, err
 }
 
 // manySteps measures the seconds from the creation of a TaskRun with 20 steps until its first step runs.
