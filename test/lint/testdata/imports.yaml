@@ -419,7 +419,7 @@ hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, ref
 hack/site: []
 test/cachetools: [internal/base/buildtools, internal/base/cachespec, internal/files/layers, test/util/require]
 test/e2e: [crds, internal/base/cachespec, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/runwarning, internal/stepusage,
-  test/util/audit, test/util/cgroup, test/util/fixture, test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
+  test/util/audit, test/util/benchmark, test/util/cgroup, test/util/fixture, test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]
 test/library: [crds, fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require,
