@@ -30,6 +30,9 @@ func WithoutEffect(raw []byte) (warnings []string) {
 		if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
 			delete(c.Original, "name")
 		}
+		if formatPath(c.Path) == "spec" { // a PipelineRun's timeout takes effect even beside timeouts
+			delete(c.Original, "timeout")
+		}
 		// Warn only about dropped fields. A field that was converted to a v1 field still has an
 		// effect.
 		if len(c.RoundTripped) > 0 || len(c.Path) == 0 || c.Path[0] != "spec" {

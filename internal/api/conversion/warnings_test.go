@@ -20,6 +20,7 @@ func TestWarningsNameFieldsThatExistOnlyInV1beta1(t *testing.T) {
 			"spec.steps[0].stdin: this field does not exist in v1 and has no effect: remove it",
 		}},
 		{"renamed fields do not warn", "{kind: PipelineRun, spec: {timeout: 1h, pipelineRef: {name: a, bundle: b}, serviceAccountName: s}}", nil},
+		{"a timeout beside timeouts has an effect", "{kind: PipelineRun, spec: {timeout: 1m, timeouts: {}}}", nil},
 		{"v1 fields do not warn", "{kind: PipelineRun, spec: {taskRunTemplate: {podTemplate: {}}, serviceAccountName: s}}", nil},
 		{"a v1 field beside its v1beta1 form", "{kind: Task, spec: {steps: [{name: a, resources: {}, computeResources: {limits: {cpu: 1}}}]}}", []string{
 			"spec.steps[a].computeResources: this v1 field is empty, or its v1beta1 form overrides it: remove it",

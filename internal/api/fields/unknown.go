@@ -100,6 +100,9 @@ func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advic
 		if !c.V1Beta1 && t.Name() == "PipelineRunSpec" && (name == "serviceAccountName" || name == "podTemplate") {
 			return "in v1, it belongs under taskRunTemplate", false
 		}
+		if !c.V1Beta1 && name == "resources" && slices.Contains([]string{"Step", "StepTemplate", "Sidecar"}, t.Name()) {
+			return "it belongs to another API version; v1 calls it computeResources", false
+		}
 		return "it belongs to another API version; rename or remove it", false
 	}
 	if own := fieldsOfOtherSystems[strings.ToLower(name)]; slices.Contains(structInfoFor(t, c.V1Beta1).sortedNames, own) {

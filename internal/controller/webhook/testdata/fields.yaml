@@ -28,7 +28,7 @@
 - {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'spec.taskSpec.steps[0].description: unknown field', gone: description, spec: {taskSpec: {steps: [{image: i, description: d}]}}}
 - {kind: Task, verdicts: warned rejected, tekton: rejected rejected, want: 'spec.volumes[0].size: unknown field', gone: size, spec: {steps: [{image: i}], volumes: [{name: v, size: 1}]}}
 - {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'securityContext.privileged: unknown field', gone: privileged, spec: {taskRef: {name: t}, podTemplate: {securityContext: {privileged: false}}}}
-- {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'another API version', gone: limits, spec: {taskSpec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}}
+- {kind: TaskRun, verdicts: warned rejected, tekton: rejected rejected, want: 'another API version; v1 calls it computeResources', gone: limits, spec: {taskSpec: {steps: [{image: i, resources: {limits: {cpu: 1}}}]}}}
 
 # A step's workspaces ignore case and stray fields everywhere.
 - {kind: TaskRun, verdicts: warned warned, tekton: rejected rejected, want: 'workspaces[0].readOnly: unknown field', gone: readOnly, spec: {taskSpec: {workspaces: [{name: w}], steps: [{image: i, workspaces: [{name: w, readOnly: true}]}]}, workspaces: [{name: w, emptyDir: {}}]}}
