@@ -115,12 +115,12 @@ func (all timeline) divide(stages []stage, start, end time.Time) (benchmark.Samp
 		}
 		scheduled := slices.MaxFunc([]time.Time{t.owned, t.scheduled}, time.Time.Compare) // a prestarted pod already has its node
 		spans := []time.Duration{t.owned.Sub(previous), scheduled.Sub(t.owned), t.started.Sub(scheduled), t.exited.Sub(t.started) - s.work}
-		line := fmt.Sprintf("  %-7s", task)
+		var line strings.Builder
 		for i, name := range []string{inEngine, inScheduler, inStart, inReport} {
 			parts[name] += spans[i].Seconds()
-			line += fmt.Sprintf(" %s=%-4d", name, spans[i].Milliseconds())
+			fmt.Fprintf(&line, " %s=%-4d", name, spans[i].Milliseconds())
 		}
-		log.Print(line, " ms")
+		log.Printf("  %-7s%s ms", task, &line)
 		previous = t.exited
 	}
 	parts[inEngine] += end.Sub(previous).Seconds()

@@ -85,7 +85,9 @@ var typicalRun []byte
 // typical measures the overhead of typical.yaml, and where it arises.
 func typical(ctx context.Context, s side, name string) (benchmark.Sample, error) {
 	const work = 2 * time.Second
-	stages := []stage{{[]string{"clone"}, work}, {[]string{"lint", "test"}, work}, {[]string{"build"}, work}, {[]string{"deploy"}, work}, {[]string{"notify"}, 0}}
+	stages := []stage{
+		{[]string{"clone"}, work}, {[]string{"lint", "test"}, work}, {[]string{"build"}, work}, {[]string{"deploy"}, work}, {[]string{"notify"}, 0},
+	}
 	var run struct {
 		Spec object `json:"spec"`
 	}
