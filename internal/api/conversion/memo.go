@@ -12,7 +12,7 @@ import (
 	"millrace/internal/base/fastjson"
 )
 
-// maxMemoBytes holds the two pipelines of the largest run that etcd stores, or those of about 40 builds of real size.
+// maxMemoBytes is enough for both pipelines of the largest run, which etcd limits to 1.5 MiB by default.
 const maxMemoBytes = 4 << 20
 
 // A Memo converts encoded objects, and remembers the pipelines in recent PipelineRuns. The API server converts a whole run
@@ -27,7 +27,7 @@ type Memo struct {
 
 type memoKey struct {
 	from, to string
-	sum      [sha256.Size]byte // runs of all namespaces share the Memo, so nobody may be able to construct a collision
+	sum      [sha256.Size]byte // a cryptographic hash, because a collision would give a run the pipeline of another namespace
 }
 
 // Convert is like the function [Convert], for JSON text. An error names the object.
