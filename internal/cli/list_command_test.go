@@ -10,6 +10,7 @@ import (
 
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/describe"
+	"millrace/internal/cli/preflight"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 	"millrace/test/util/testserver"
@@ -142,6 +143,7 @@ func TestOutputPageHasEveryJSONField(t *testing.T) {
 		}
 	}
 	check(reflect.TypeFor[describe.Summary]())
+	check(reflect.TypeFor[preflight.Report]())
 }
 
 func TestListSuggestsThePipelineFlagForAnArgument(t *testing.T) {

@@ -252,3 +252,17 @@ func TestDocumentedMetricsMatchExposedMetrics(t *testing.T) {
 		}
 	}
 }
+
+// A user who wants a format or a list of values should find it in the manual. Only the pages for programmers link to Go source.
+func TestPagesForUsersDoNotLinkToGoSource(t *testing.T) {
+	for name, text := range sources(t, ".md") {
+		if !strings.HasPrefix(name, "docs/") || strings.HasPrefix(name, "docs/learn/") || strings.HasPrefix(name, "docs/contribute/") {
+			continue
+		}
+		for _, link := range linked.FindAllStringSubmatch(prose(text), -1) {
+			if file, _, _ := strings.Cut(link[1], "#"); path.Ext(file) == ".go" {
+				t.Errorf("%s links to %s; state the fact in the page", name, file)
+			}
+		}
+	}
+}

@@ -69,6 +69,7 @@ func (p *installTest) loadStrayBundle() {
 func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
 	command = strings.Replace(command, "millrace", "go build -o .build/millrace . && .build/millrace", 1)
+	command = strings.Replace(command, "VERSION", "0.2.0", 1)
 	p.createHeld("rollback-matrix-limit.yaml")
 	p.awaitLog("limited-test-0", "testing")
 	if s := shell(p.t, p.new.dir, command); s.code != 1 || !strings.Contains(s.out, "PipelineRun "+heldNamespace+"/limited\n") {
