@@ -239,12 +239,10 @@ sim-planted: ### sim mutations: check that the simulation detects each mutation 
 rbac: ### sim rbac: check that the controller uses every RBAC permission that the manifests grant
 	$(GO) test -count=1 -timeout 1h -run OnlyUsedPermissions .
 
-# Before Go 1.27, the end of FUZZTIME is sometimes reported as a failure (go.dev/issue/75804). Such a target runs once more.
 fuzz: ## run every fuzz target for FUZZTIME (20s)
-	@mkdir -p $(BUILD); fuzz() { $(GO) test -run '^$$' -fuzz "^$$2\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x $$1 </dev/null | tee $(BUILD)/fuzz.log; }; \
-	$(GO) list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r p dir; do \
+	@$(GO) list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r p dir; do \
 		for f in $$(grep -sho '^func Fuzz[[:alnum:]_]*' "$$dir"/*_test.go | cut -c6-); do \
-			echo "$$p $$f"; fuzz $$p $$f || { grep -qx ' *context deadline exceeded' $(BUILD)/fuzz.log && fuzz $$p $$f; } || exit; \
+			echo "$$p $$f"; $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x $$p </dev/null || exit; \
 		done; \
 	done
 
