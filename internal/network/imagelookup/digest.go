@@ -3,8 +3,6 @@ package imagelookup
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"strings"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
@@ -25,31 +23,13 @@ func (r *Registry) Digest(ctx context.Context, image string, secrets []corev1.Se
 		return "", err
 	}
 	var logins []authn.AuthConfig
-	transport := r.transport
 	if r.mirror == nil {
 		logins = registry.Logins(secrets, ref.Context())
-	} else {
-		transport = withOrigin{transport, strings.Replace(ref.Context().RegistryStr(), name.DefaultRegistry, "docker.io", 1)}
 	}
-	descriptor, err := registry.Head(ctx, transport, r.mirrorReference(ref), logins)
+	transport, ref := r.route(ref)
+	descriptor, err := registry.Head(ctx, transport, ref, logins)
 	if err != nil {
 		return "", registry.WithoutBody(err)
 	}
 	return descriptor.Digest.String(), nil
-}
-
-// withOrigin tells a mirror of several registries which one a manifest is from, as containerd does.
-type withOrigin struct {
-	next     http.RoundTripper
-	registry string
-}
-
-func (t withOrigin) RoundTrip(req *http.Request) (*http.Response, error) {
-	if strings.Contains(req.URL.Path, "/manifests/") {
-		req = req.Clone(req.Context())
-		query := req.URL.Query()
-		query.Set("ns", t.registry)
-		req.URL.RawQuery = query.Encode()
-	}
-	return t.next.RoundTrip(req)
 }

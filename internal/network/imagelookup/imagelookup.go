@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"runtime"
 	"slices"
 	"sync"
@@ -62,23 +61,6 @@ func NewRegistry(config RegistryConfig) (*Registry, error) {
 	return r, nil
 }
 
-func parseMirror(mirror string) (name.Registry, error) {
-	u, err := url.Parse(mirror)
-	if err != nil {
-		return name.Registry{}, err
-	}
-	switch {
-	case u.Host == "" || (u.Path != "" && u.Path != "/"):
-		return name.Registry{}, errors.New("want http://host:port or https://host:port")
-	case u.Scheme == "http":
-		return name.NewRegistry(u.Host, name.Insecure)
-	case u.Scheme == "https":
-		return name.NewRegistry(u.Host)
-	default:
-		return name.Registry{}, fmt.Errorf("scheme %q: want http or https", u.Scheme)
-	}
-}
-
 // Entrypoint queries the image's registry, or the mirror. After five seconds it returns a transient
 // error, and the lookup continues for the next call.
 func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev1.Secret) (imageconfig.Image, error) {
@@ -100,7 +82,7 @@ func (r *Registry) Entrypoint(ctx context.Context, image string, secrets []corev
 }
 
 func (r *Registry) lookUpImage(ctx context.Context, ref name.Reference, logins []authn.AuthConfig, imageAndCredentialsHash v1.Hash) (imageconfig.Image, error) {
-	found, digest, err := r.fetchImageConfig(ctx, r.mirrorReference(ref), logins)
+	found, digest, err := r.fetchImageConfig(ctx, ref, logins)
 	if err != nil {
 		return imageconfig.Image{}, classifyLookupError(registry.WithoutBody(err))
 	}
@@ -115,19 +97,9 @@ func (r *Registry) lookUpImage(ctx context.Context, ref name.Reference, logins [
 	return found, nil
 }
 
-func (r *Registry) mirrorReference(ref name.Reference) name.Reference {
-	if r.mirror == nil {
-		return ref
-	}
-	repository := r.mirror.Repo(ref.Context().RepositoryStr())
-	if _, ok := ref.(name.Digest); ok {
-		return repository.Digest(ref.Identifier())
-	}
-	return repository.Tag(ref.Identifier())
-}
-
 func (r *Registry) fetchImageConfig(ctx context.Context, ref name.Reference, logins []authn.AuthConfig) (imageconfig.Image, v1.Hash, error) {
-	descriptor, err := registry.Get(ctx, r.transport, ref, logins)
+	transport, ref := r.route(ref)
+	descriptor, err := registry.Get(ctx, transport, ref, logins)
 	if err != nil {
 		return imageconfig.Image{}, v1.Hash{}, fmt.Errorf("get manifest: %w", err)
 	}

@@ -189,7 +189,8 @@ func FuzzImageReferences(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if at := mirror.mirrorReference(ref).Context().RegistryStr(); at != "mirror:5000" {
+		_, routed := mirror.route(ref)
+		if at := routed.Context().RegistryStr(); at != "mirror:5000" {
 			t.Errorf("%q is asked for at %s", image, at)
 		}
 	})
