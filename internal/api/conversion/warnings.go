@@ -33,15 +33,22 @@ func WithoutEffect(raw []byte) (warnings []string) {
 		if formatPath(c.Path) == "spec" { // a PipelineRun's timeout takes effect even beside timeouts
 			delete(c.Original, "timeout")
 		}
+		if len(c.Path) == 0 || c.Path[0] != "spec" {
+			continue
+		}
+		if overridesParams(c) {
+			warnings = append(warnings, overriddenWarning(formatPath(c.Path), "params"))
+			continue
+		}
 		// Warn only about dropped fields. A field that was converted to a v1 field still has an
 		// effect.
-		if len(c.RoundTripped) > 0 || len(c.Path) == 0 || c.Path[0] != "spec" {
+		if len(c.RoundTripped) > 0 {
 			continue
 		}
 		var dropped []string
 		for _, name := range slices.Sorted(maps.Keys(c.Original)) {
 			if slices.Contains([]string{"computeResources", "stepSpecs", "sidecarSpecs", "taskRunTemplate", "serviceAccountName", "podTemplate"}, name) {
-				warnings = append(warnings, fmt.Sprintf("%s.%s: this v1 field is empty, or its v1beta1 form overrides it: remove it", formatPath(c.Path), name))
+				warnings = append(warnings, overriddenWarning(formatPath(c.Path), name))
 			} else {
 				dropped = append(dropped, name)
 			}
@@ -51,6 +58,16 @@ func WithoutEffect(raw []byte) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// overridesParams reports whether c is a reference that has params beside the v1beta1 field resource or bundle, which replaces them.
+func overridesParams(c fieldDiff) bool {
+	bundle, _ := c.Original["bundle"].(string)
+	if last := c.Path[len(c.Path)-1]; last != "taskRef" && last != "pipelineRef" && last != "ref" || c.Original["resource"] == nil && bundle == "" {
+		return false
+	}
+	// The converted reference always has params. They appear in RoundTripped alone only if the user wrote none.
+	return c.Original["params"] != nil || c.RoundTripped["params"] == nil
 }
 
 // Removed returns errors for the preserved v1beta1 fields that are unsafe to ignore, because a task
@@ -87,6 +104,10 @@ func losesTimeout(c fieldDiff) bool {
 		}
 	}
 	return false
+}
+
+func overriddenWarning(path, name string) string {
+	return fmt.Sprintf("%s.%s: this v1 field is empty, or its v1beta1 form overrides it: remove it", path, name)
 }
 
 func noEffectWarning(path string, fields ...string) string {

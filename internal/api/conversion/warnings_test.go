@@ -8,6 +8,7 @@ import (
 )
 
 func TestWarningsNameFieldsThatExistOnlyInV1beta1(t *testing.T) {
+	const paramsOverridden = ".params: this v1 field is empty, or its v1beta1 form overrides it: remove it"
 	cases := []struct {
 		name, object string
 		want         []string
@@ -25,6 +26,13 @@ func TestWarningsNameFieldsThatExistOnlyInV1beta1(t *testing.T) {
 		{"a v1 field beside its v1beta1 form", "{kind: Task, spec: {steps: [{name: a, resources: {}, computeResources: {limits: {cpu: 1}}}]}}", []string{
 			"spec.steps[a].computeResources: this v1 field is empty, or its v1beta1 form overrides it: remove it",
 		}},
+		{"resource alone", "{kind: TaskRun, spec: {taskRef: {resolver: http, resource: [{name: url, value: a}]}}}", nil},
+		{"resource beside params", "{kind: TaskRun, spec: {taskRef: {resolver: http, resource: [{name: url, value: a}], params: [{name: url, value: b}]}}}",
+			[]string{"spec.taskRef" + paramsOverridden}},
+		{"resource beside more params", "{kind: TaskRun, spec: {taskRef: {resolver: http, resource: [{name: a}], params: [{name: a}, {name: b}]}}}",
+			[]string{"spec.taskRef" + paramsOverridden}},
+		{"bundle beside params", "{kind: PipelineRun, spec: {pipelineRef: {name: a, bundle: b, resolver: bundles, params: [{name: c}, {name: d}, {name: e}]}}}",
+			[]string{"spec.pipelineRef" + paramsOverridden}},
 		{"status fields do not warn", "{kind: TaskRun, spec: {taskRef: {name: a}}, status: {cloudEvents: [], provenance: {configSource: {}}}}", nil},
 	}
 	for _, c := range cases {

@@ -44,7 +44,7 @@ func (s *Service) runLimited(ctx context.Context, limits []concurrencyLimit, p f
 		defer cancel()
 		err := retryTransient(ctx, p, f)
 		if err != nil && ctx.Err() != nil {
-			err = fmt.Errorf("timed out after %s: check the server, or raise %s", timeout, setting)
+			err = fmt.Errorf("timed out after %s: check that the controller can look up and reach the server, or raise %s", timeout, setting)
 		}
 		return err
 	})
