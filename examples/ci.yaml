@@ -1,16 +1,13 @@
-# A Pipeline with two tasks, one after the other.
+# A run of two tasks, one after the other.
 # page: README.md
 apiVersion: tekton.dev/v1
-kind: Pipeline
+kind: PipelineRun
 metadata: {name: ci}
 spec:
-  tasks:
-  - name: build
-    taskSpec:
-      steps:
-      - {name: compile, image: busybox, script: echo compiled}
-  - name: test
-    runAfter: [build]
-    taskSpec:
-      steps:
-      - {name: unit, image: busybox, script: echo all tests passed}
+  pipelineSpec:
+    tasks:
+    - name: build
+      taskSpec: {steps: [{name: compile, image: busybox, script: echo compiled}]}
+    - name: test
+      runAfter: [build]
+      taskSpec: {steps: [{name: unit, image: busybox, script: echo all tests passed}]}

@@ -16,23 +16,24 @@ import (
 var codeReference = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^)\\s]+\\.go)\\)")
 
 func TestGoFilesLinkedFromDocsDeclareTheCitedIdentifiers(t *testing.T) {
-	inReadme, code := 0, sources(t, ".go")
+	const guide = "docs/contribute/architecture.md"
+	inGuide, code := 0, sources(t, ".go")
 	for name, text := range sources(t, ".md") {
 		for _, at := range codeReference.FindAllStringSubmatch(prose(text), -1) {
 			file := path.Join(path.Dir(name), at[2])
 			if !regexp.MustCompile(`\b` + at[1] + `\b`).MatchString(code[file]) {
 				t.Errorf("%s: %s has no %s", name, file, at[1])
 			}
-			if name == "README.md" {
-				inReadme++
+			if name == guide {
+				inGuide++
 				if !declaredIn(t, file)[at[1]] {
-					t.Errorf("the README: %s does not declare %s", file, at[1])
+					t.Errorf("%s: %s does not declare %s", name, file, at[1])
 				}
 			}
 		}
 	}
-	if inReadme < 10 {
-		t.Errorf("found %d code references in the README, want at least 10", inReadme)
+	if inGuide < 10 {
+		t.Errorf("found %d code references in %s, want at least 10", inGuide, guide)
 	}
 }
 

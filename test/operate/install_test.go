@@ -94,12 +94,12 @@ func (p *installTest) load(r docRunner) {
 	sh(p.t, r.dir, r.expand(os.Getenv("LOAD_IMAGE")+" .build/image REGISTRY/millrace:TAG"))
 }
 
-// runDemo runs the README's demo, in the variant that uses an existing cluster.
+// runDemo runs the demo, in the variant that uses an existing cluster.
 func (p *installTest) runDemo() {
 	p.t.Helper()
 	logf("the README: try it")
 	p.new.take(readme, "Try it", "make demo") // skipped, because this variant starts its own cluster
-	push, demo, _ := strings.Cut(p.new.take(readme, "Try it", "make push"), "\n")
+	push, demo, _ := strings.Cut(p.new.take(tutorialPage, "On another cluster", "make push"), "\n")
 	p.new.run(push)
 	p.checkPushed()
 	p.load(p.new)

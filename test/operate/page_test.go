@@ -59,6 +59,7 @@ func TestMarkdownParserFindsFencedAndIndentedCodeBlocks(t *testing.T) {
 
 const (
 	readme       = "README.md"
+	tutorialPage = "docs/use/getting-started.md"
 	installPage  = "docs/operate/install.md"
 	upgradePage  = installPage
 	shardingPage = "docs/operate/scaling.md"
@@ -68,6 +69,7 @@ const (
 // chapters lists, for each page, the sections whose commands the install test must run.
 var chapters = map[string][]string{
 	readme:       {"Try it", "Install it"},
+	tutorialPage: {"On another cluster"},
 	installPage:  {"Install", "Upgrade", "Roll back", "Uninstall"},
 	shardingPage: {"Enable or disable sharding", "Shard assignments", "Change the replica count"},
 }
