@@ -142,7 +142,7 @@ func (v *Values) bindKeys() []Key {
 			"Makes a pod request the resources of its [largest step](../use/scheduling.md), instead of the sum of all steps.",
 			option.Boolean(&v.ReserveLargestStep, false)},
 		{flags, "mask-secrets", NextPod,
-			"Turns [masking](../use/mask-secrets.md) on or off for all tasks. If it is empty, each task that has a secret is masked.",
+			"Turns [masking](../use/mask-secrets.md) on or off for tasks without the annotation. If it is empty, each task that has a secret is masked.",
 			option.OptionalBoolean(&v.MaskSecrets)},
 		{flags, "require-mask-secrets", NextPod,
 			"Lists the namespaces in which secrets are always masked, separated by commas. In a name, `*` matches any text.",
