@@ -5,11 +5,11 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"millrace/test/util/fixture"
-	"millrace/test/util/require"
 )
 
 // Two registries can have different images under one name, so a mirror of both must know which one is meant.
@@ -31,6 +31,8 @@ func TestEntrypointNamesTheOriginalRegistryToAMirror(t *testing.T) {
 	r := fixture.Must(NewRegistry(RegistryConfig{Mirror: mirror.URL, Transport: http.DefaultTransport}))
 	for _, image := range []string{"docker.io/team/app:1", "registry.test/team/app:1"} {
 		origin, _, _ := strings.Cut(image, "/")
-		require.Equal(t, fixture.Must(r.Entrypoint(t.Context(), image, nil)).Entrypoint, []string{"/" + origin})
+		if got, err := r.Entrypoint(t.Context(), image, nil); err != nil || !slices.Equal(got.Entrypoint, []string{"/" + origin}) {
+			t.Errorf("%s: got the entrypoint %q and the error %v, want /%s", image, got.Entrypoint, err, origin)
+		}
 	}
 }
