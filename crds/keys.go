@@ -181,8 +181,8 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Report failures (docs/use/failures.md)
 	AnnotationKeepFailedLog = "millrace.dev/keep-failed-log"
-	// AnnotationStepFailureReason sets the reason of a TaskRun that ends because a step has failed. Pipelines-as-Code 0.50
-	// quotes the step's log only if the reason is `Failed`.
+	// AnnotationStepFailureReason sets the reason of a TaskRun that ends because a step has failed. Pipelines-as-Code
+	// before 0.52 quotes the step's log only if the reason is `Failed`.
 	//   - Value: `StepFailed` or `Failed`
 	//   - Default: `StepFailed`
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task

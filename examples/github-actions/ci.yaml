@@ -148,7 +148,7 @@ spec:
             echo "Publishing $FILE as $TAG with the token $TOKEN"
             cat "$(workspaces.dist.path)/$FILE"
 
-    # This task fails too, so that the pull request's comment quotes its list. sed escapes the list for HTML.
+    # This task fails too, so that the pull request's comment can quote a cause that is in no task's log. sed escapes it for HTML.
     finally:
     - name: failures
       when: [{input: $(tasks.status), operator: in, values: [Failed]}]

@@ -8,7 +8,7 @@ import (
 	"millrace/test/util/require"
 )
 
-// The files hold what Pipelines-as-Code 0.50.0 wrote for the events of Gitea 1.25, under each way to match an event.
+// The files hold what Pipelines-as-Code 0.55.0 wrote for the events of Gitea 1.25, under each way to match an event.
 // TestEachEventGivesTheRightColourAndCache in test/pullrequests records them.
 func TestRecordedEventsHaveTheSameOriginUnderEachWayToMatch(t *testing.T) {
 	const main, forked = "branch main of app", "pull request 1 (main) of app"

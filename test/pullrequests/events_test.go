@@ -121,7 +121,7 @@ func (h *history) play(files map[string]string) {
 	if err != nil {
 		h.t.Fatalf("tkn: %v: %s", err, out)
 	}
-	h.expect("cancelled push", cancelled, "pending cancelled")
+	h.expect("cancelled push", cancelled, "pending "+cancelledState)
 
 	// Main's cache is still that of the merge, and the cancelled run has started no finally task.
 	h.restores("merge", "last push")
@@ -139,7 +139,7 @@ func (h *history) expect(event, commit, check string, tasks ...string) {
 	h.expectCheck(commit, check)
 	h.expectStarted(tasks...)
 	colour := check[strings.LastIndex(check, " ")+1:]
-	h.reasons = append(h.reasons, map[string]string{"success": "Succeeded", "failure": "Failed", "cancelled": "Cancelled"}[colour])
+	h.reasons = append(h.reasons, map[string]string{"success": "Succeeded", "failure": "Failed", cancelledState: "Cancelled"}[colour])
 	newest := h.expectRuns(h.reasons...)[len(h.reasons)-1]
 	h.records[event] = record{h.stable(newest.Labels), h.stable(newest.Annotations)}
 	cache := "no cache"

@@ -5,6 +5,7 @@ package pullrequests
 import (
 	"html"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -20,6 +21,7 @@ func starterWith(t *testing.T, edits ...string) string {
 	return before + "    - name: test\n" + strings.NewReplacer(edits...).Replace(task) + "\n\n" + after
 }
 
+// The comment quotes the first task that failed. That is the task "failures", with its list, if Pipelines-as-Code knows of no other.
 func TestStartersCommentNamesTheCause(t *testing.T) {
 	const (
 		image, command, field, steps = "image: docker.io/library/busybox", "sh -e test.sh", "runAfter: [fetch-source]", "        steps:"
@@ -30,19 +32,23 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		return command + nextTask + `{name: other, ` + fields +
 			`taskSpec: {stepTemplate: *restricted, steps: [{name: s, image: busybox, script: "` + script + `"}]}}`
 	}
+	nested := func(script string) string {
+		return command + nextTask + `{name: outer, pipelineSpec: {tasks: [{name: a, taskSpec: {stepTemplate: *restricted,
+        steps: [{name: s, image: busybox, script: ` + strconv.Quote(script) + `}]}}]}}`
+	}
 	testimage.LoadGit(t)
 	for name, c := range map[string]struct {
 		file, script      string
 		comment, describe []string
 	}{
-		"test": {starterWith(t), fail, []string{"test: StepFailed", "FAIL login"}, []string{"test failed in step test", "FAIL login"}},
+		"test": {starterWith(t), fail, []string{`test has the status "StepFailed"`, "FAIL login"}, []string{"test failed in step test", "FAIL login"}},
 		"token": {
 			starterWith(t, "{name: source}", "{name: source}, {name: git-auth}", "readOnly: true}", "readOnly: true}, {name: git-auth}"),
 			`echo "token $(cat /workspace/git-auth/git-provider-token)"; exit 1`, []string{"token ***"}, []string{"token ***"},
 		},
 		"OOM kill": {
 			starterWith(t, image, image+inStep+"computeResources: {limits: {memory: 64Mi}}"), "dd if=/dev/zero of=/dev/null bs=200M count=1",
-			[]string{"test: StepOOM", "OOMKilled"}, []string{"StepOOM", "out of memory"},
+			[]string{`test has the status "StepOOM"`}, []string{"StepOOM", "out of memory"},
 		},
 		"task's timeout": {
 			starterWith(t, field, field+inTask+"timeout: 45s"), "echo waiting for '<db>'; sleep 999",
@@ -70,26 +76,27 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		"one combination": {
 			starterWith(t, field, field+inTask+"matrix: {params: [{name: os, value: [linux, windows]}]}",
 				steps, "        params: [{name: os}]\n"+steps, image, image+inStep+"env: [{name: OS, value: $(params.os)}]"),
-			"test $OS = windows || exit 0; " + fail, []string{"test[os=windows]: StepFailed", "FAIL login"}, []string{"os=windows", "FAIL login"},
+			"test $OS = windows || exit 0; " + fail, []string{`test has the status "StepFailed"`, "FAIL login"}, []string{"os=windows", "FAIL login"},
 		},
 		"two tasks": {
-			starterWith(t, command, otherTask(field+", ", "echo unused variable; exit 1")), fail,
-			[]string{"test: StepFailed", "FAIL login", "other: StepFailed", "unused variable"}, []string{"FAIL login", "unused variable"},
+			starterWith(t, command, otherTask(field+", ", "echo unused variable; "+fail)), fail,
+			[]string{`has the status "StepFailed"`, "FAIL login"}, []string{"test failed", "other failed", "FAIL login", "unused variable"},
 		},
 		"nested pipeline": {
-			starterWith(t, command, command+nextTask+`{name: outer, pipelineSpec: {tasks: [{name: a, taskSpec: {stepTemplate: *restricted,
-        steps: [{name: s, image: busybox, script: "`+fail+`"}]}}]}}`), "", []string{"outer/a: StepFailed", "FAIL login"}, []string{"outer", "FAIL login"},
+			starterWith(t, command, nested(fail)), "", []string{"outer/a: StepFailed", "FAIL login"}, []string{"outer", "FAIL login"},
 		},
-		"50,000 lines":  {starterWith(t), "seq 50000; " + fail, []string{"50000", "FAIL login"}, []string{"FAIL login"}},
-		"one huge line": {starterWith(t), `echo FAIL login; head -c 2000000 /dev/zero | tr '\0' x; exit 1`, []string{"FAIL login"}, []string{"FAIL login"}},
-		"markup": {
-			starterWith(t), `printf '\033[31mFAIL\033[0m it\n</pre></td>\n\n# Heading\n@stranger see #1\nwant <nil>, got &amp;\n'; exit 1`,
+		"50,000 lines": {starterWith(t), "seq 50000; " + fail, []string{"50000", "FAIL login"}, []string{"FAIL login"}},
+		"one huge line in the list": {
+			starterWith(t, command, nested(`echo FAIL login; head -c 2000000 /dev/zero | tr '\0' x; exit 1`)), "", []string{"FAIL login"}, []string{"FAIL login"},
+		},
+		"markup in the list": {
+			starterWith(t, command, nested(`printf '\033[31mFAIL\033[0m it\n</pre></td>\n\n# Heading\n@stranger see #1\nwant <nil>, got &amp;\n'; exit 1`)), "",
 			[]string{"| FAIL it\n  | </pre></td>\n  | # Heading\n  | @stranger see #1\n  | want <nil>, got &amp;"}, []string{"want <nil>"},
 		},
 		"sidecar's crash": {
 			starterWith(t, steps, `        sidecars: [{name: db, image: busybox, script: "echo FATAL no password; exit 3",
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]`+"\n"+steps), "sleep 3; echo connection refused; exit 1",
-			[]string{"sidecar-db", "FATAL no password", "connection refused"}, []string{"FATAL no password", "connection refused"},
+			[]string{`test has the status "SidecarFailed"`, "connection refused"}, []string{"FATAL no password", "connection refused"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

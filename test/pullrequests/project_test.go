@@ -287,6 +287,9 @@ func (p *project) history(commit string) (all []status) {
 	return slices.DeleteFunc(all, func(s status) bool { return s.Context == "Pipelines as Code CI" })
 }
 
+// cancelledState is the state that Pipelines-as-Code gives a cancelled run's check in Gitea.
+const cancelledState = "warning"
+
 // expectCheck waits for the whole history of a commit's check, such as "pending failure". A repeated state counts once.
 func (p *project) expectCheck(commit, want string) {
 	p.t.Helper()

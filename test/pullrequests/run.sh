@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
-# The devcluster NAME must run Millrace and Pipelines-as-Code. The approval tests also need manual-approval-gate.
+# The devcluster NAME must run Millrace and Pipelines-as-Code 0.54 or later. The approval tests also need manual-approval-gate.
 # The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets, workspace-plain-http and the length of a quoted log.
 # It undoes none of this.
 # MILLRACE names a command that is already built. TKN names the program tkn, if it is not on the PATH.
@@ -22,7 +22,7 @@ system patch configmap config-defaults --patch '{"data": {"workspace-plain-http"
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
 system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
-kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "500"}}' >/dev/null
+kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "50"}}' >/dev/null
 system set env deployment/millrace-controller PRUNE_INTERVAL=5s
 system rollout status deployment/millrace-controller --timeout=5m
 

@@ -76,15 +76,15 @@ func scenario(t *testing.T, held ...string) *project {
 }
 
 func TestCheckShowsTheOutcome(t *testing.T) {
-	const matrix = "matrix: {params: [{name: in, value: [x1, x2]}]}"
+	const matrix, failed = "matrix: {params: [{name: in, value: [x1, x2]}]}", `<b>a</b> has the status <b>"StepFailed"`
 	for name, c := range map[string]struct{ annotations, fields, script, started, verdict, snippet string }{
 		"pass":              {started: "a b", verdict: "success"},
-		"fail":              {script: "exit 1", started: "a", verdict: "failure"},
+		"fail":              {script: "exit 1", started: "a", verdict: "failure", snippet: failed},
 		"timeout":           {fields: "timeout: 45s", script: hold, started: "a", verdict: "failure", snippet: `<b>a</b> has the status <b>"TaskRunTimeout"`},
 		"retry passes":      {fields: withSource + "retries: 1", script: "! mkdir /workspace/source/once", started: "a a b", verdict: "success"},
-		"retry fails":       {annotations: "millrace.dev/retry-backoff: 2s", fields: "retries: 1", script: "exit 1", started: "a a", verdict: "failure"},
+		"retry fails":       {annotations: "millrace.dev/retry-backoff: 2s", fields: "retries: 1", script: "exit 1", started: "a a", verdict: "failure", snippet: failed},
 		"matrix passes":     {annotations: `millrace.dev/matrix-max-parallel: "1"`, fields: matrix, started: "a a b", verdict: "success"},
-		"matrix half fails": {fields: matrix, script: "test $IN = x1", started: "a a", verdict: "failure"},
+		"matrix half fails": {fields: matrix, script: "test $IN = x1", started: "a a", verdict: "failure", snippet: failed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := scenario(t)
@@ -122,10 +122,10 @@ func TestCancelAndRetestComments(t *testing.T) {
 	commit := p.open(pipelineRun("", task("a", ""), task("b", "runAfter: [a]")))
 	p.expectStarted("a", "b")
 	p.comment("/cancel")
-	p.expectCheck(commit, "pending cancelled")
+	p.expectCheck(commit, "pending "+cancelledState)
 	p.script("b", "")
 	p.comment("/retest")
-	p.expectCheck(commit, "pending cancelled pending success")
+	p.expectCheck(commit, "pending "+cancelledState+" pending success")
 	p.expectStarted("a", "b")
 }
 
@@ -145,7 +145,7 @@ func TestFailFastCommentNamesTheRealFailure(t *testing.T) {
 	p.expectStarted("build", "lint")
 	p.script("lint", "exit 7")
 	p.expectCheck(commit, "pending failure")
-	p.expectSnippet("TaskRunCancelled", "lint", "exited with code 7")
+	p.expectSnippet("lint", "exited with code 7") // also if the comment quotes build, which ended in the same second
 }
 
 func TestPrestartedTaskDoesNotRunAfterAFailure(t *testing.T) {
@@ -231,7 +231,7 @@ func TestOnlyANewCommitCancelsTheRun(t *testing.T) {
 	first := p.open(definitions)
 	p.expectStarted("a")
 	second := p.pushAgain()
-	p.expectCheck(first, "pending cancelled")
+	p.expectCheck(first, "pending "+cancelledState)
 	p.expectStarted("a")
 	p.millrace("rerun", p.expectRuns("Cancelled", "Running")[0].Name)()
 	p.expectRuns("Cancelled", "Running", "Queued")
@@ -241,7 +241,7 @@ func TestOnlyANewCommitCancelsTheRun(t *testing.T) {
 	p.script("a", "")
 	local()
 	p.expectRuns("Cancelled", "Succeeded", "Cancelled", "Succeeded")
-	p.expectCheck(first, "pending cancelled")
+	p.expectCheck(first, "pending "+cancelledState)
 	p.expectCheck(second, "pending success")
 }
 
@@ -334,7 +334,7 @@ func TestApproval(t *testing.T) {
 			p.script("a", "")
 			answer(p, p.expectRuns("Cancelled", "Running")[1], "approve")
 			p.expectCheck(next, "pending success")
-		}, "cancelled"},
+		}, cancelledState},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := scenario(t, "a")

@@ -109,9 +109,9 @@ func TestCancelWhileTheControllerIsDown(t *testing.T) {
 	other.expectCheck(otherCommit, "pending")
 
 	system("scale", "deployment/millrace-controller", "--replicas=1")
-	p.expectCheck(commit, "pending cancelled")
+	p.expectCheck(commit, "pending "+cancelledState)
 	p.expectField("taskruns", "{.items[*].metadata.name}", name+"-a")
-	other.expectCheck(otherCommit, "pending cancelled")
+	other.expectCheck(otherCommit, "pending "+cancelledState)
 }
 
 func TestTknCancelsARunThatPipelinesAsCodeHasQueued(t *testing.T) {
@@ -122,7 +122,7 @@ func TestTknCancelsARunThatPipelinesAsCodeHasQueued(t *testing.T) {
 	second := p.pushAgain()
 	out, _ := p.tkn("pipelinerun", "cancel", p.expectRuns("Running", "PipelineRunPending")[1].Name)
 	require.Contains(t, out, "PipelineRun cancelled")
-	p.expectCheck(second, "pending cancelled")
+	p.expectCheck(second, "pending "+cancelledState)
 	p.script("a", "")
 	p.expectCheck(first, "pending success")
 	p.expectStarted("final")

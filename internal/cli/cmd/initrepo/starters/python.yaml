@@ -71,7 +71,7 @@ spec:
             pip install --quiet pytest $(sed -En '/^.dependency-groups/,/^\[/s/^(dev|tests?) *=.*/--group \1/p' pyproject.toml 2>/dev/null)
             python -m pytest
 
-    # This task fails too, so that the pull request's comment quotes its list. sed escapes the list for HTML.
+    # This task fails too, so that the pull request's comment can quote a cause that is in no task's log. sed escapes it for HTML.
     finally:
     - name: failures
       when: [{input: $(tasks.status), operator: in, values: [Failed]}]

@@ -65,7 +65,7 @@ spec:
             cd /workspace/repo
             sh -e test.sh
 
-    # This task fails too, so that the pull request's comment quotes its list. sed escapes the list for HTML.
+    # This task fails too, so that the pull request's comment can quote a cause that is in no task's log. sed escapes it for HTML.
     finally:
     - name: failures
       when: [{input: $(tasks.status), operator: in, values: [Failed]}]
