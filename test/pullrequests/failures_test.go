@@ -87,7 +87,8 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		},
 		"50,000 lines": {starterWith(t), "seq 50000; " + fail, []string{"50000", "FAIL login"}, []string{"FAIL login"}},
 		"one huge line in the list": {
-			starterWith(t, command, nested(`echo FAIL login; head -c 2000000 /dev/zero | tr '\0' x; exit 1`)), "", []string{"FAIL login"}, []string{"FAIL login"},
+			starterWith(t, command, nested(`echo FAIL login; head -c 2000000 /dev/zero | tr '\0' x; exit 1`)), "",
+			[]string{"FAIL login"}, []string{"FAIL login"},
 		},
 		"markup in the list": {
 			starterWith(t, command, nested(`printf '\033[31mFAIL\033[0m it\n</pre></td>\n\n# Heading\n@stranger see #1\nwant <nil>, got &amp;\n'; exit 1`)), "",

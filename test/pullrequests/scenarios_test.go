@@ -78,11 +78,13 @@ func scenario(t *testing.T, held ...string) *project {
 func TestCheckShowsTheOutcome(t *testing.T) {
 	const matrix, failed = "matrix: {params: [{name: in, value: [x1, x2]}]}", `<b>a</b> has the status <b>"StepFailed"`
 	for name, c := range map[string]struct{ annotations, fields, script, started, verdict, snippet string }{
-		"pass":              {started: "a b", verdict: "success"},
-		"fail":              {script: "exit 1", started: "a", verdict: "failure", snippet: failed},
-		"timeout":           {fields: "timeout: 45s", script: hold, started: "a", verdict: "failure", snippet: `<b>a</b> has the status <b>"TaskRunTimeout"`},
-		"retry passes":      {fields: withSource + "retries: 1", script: "! mkdir /workspace/source/once", started: "a a b", verdict: "success"},
-		"retry fails":       {annotations: "millrace.dev/retry-backoff: 2s", fields: "retries: 1", script: "exit 1", started: "a a", verdict: "failure", snippet: failed},
+		"pass":         {started: "a b", verdict: "success"},
+		"fail":         {script: "exit 1", started: "a", verdict: "failure", snippet: failed},
+		"timeout":      {fields: "timeout: 45s", script: hold, started: "a", verdict: "failure", snippet: `<b>a</b> has the status <b>"TaskRunTimeout"`},
+		"retry passes": {fields: withSource + "retries: 1", script: "! mkdir /workspace/source/once", started: "a a b", verdict: "success"},
+		"retry fails": {
+			annotations: "millrace.dev/retry-backoff: 2s", fields: "retries: 1", script: "exit 1", started: "a a", verdict: "failure", snippet: failed,
+		},
 		"matrix passes":     {annotations: `millrace.dev/matrix-max-parallel: "1"`, fields: matrix, started: "a a b", verdict: "success"},
 		"matrix half fails": {fields: matrix, script: "test $IN = x1", started: "a a", verdict: "failure", snippet: failed},
 	} {

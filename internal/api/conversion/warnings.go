@@ -27,35 +27,39 @@ func WithoutEffect(raw []byte) (warnings []string) {
 		}
 	}
 	for _, c := range takePreservedFields(object, AnnotationKept) {
-		if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
-			delete(c.Original, "name")
+		if len(c.Path) > 0 && c.Path[0] == "spec" {
+			warnings = append(warnings, warningsAbout(c)...)
 		}
-		if formatPath(c.Path) == "spec" { // a PipelineRun's timeout takes effect even beside timeouts
-			delete(c.Original, "timeout")
+	}
+	return warnings
+}
+
+// warningsAbout warns about the fields without effect in one object below spec.
+func warningsAbout(c fieldDiff) (warnings []string) {
+	if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
+		delete(c.Original, "name")
+	}
+	if formatPath(c.Path) == "spec" { // a PipelineRun's timeout takes effect even beside timeouts
+		delete(c.Original, "timeout")
+	}
+	if overridesParams(c) {
+		return []string{overriddenWarning(formatPath(c.Path), "params")}
+	}
+	// Warn only about dropped fields. A field that was converted to a v1 field still has an
+	// effect.
+	if len(c.RoundTripped) > 0 {
+		return nil
+	}
+	var dropped []string
+	for _, name := range slices.Sorted(maps.Keys(c.Original)) {
+		if slices.Contains([]string{"computeResources", "stepSpecs", "sidecarSpecs", "taskRunTemplate", "serviceAccountName", "podTemplate"}, name) {
+			warnings = append(warnings, overriddenWarning(formatPath(c.Path), name))
+		} else {
+			dropped = append(dropped, name)
 		}
-		if len(c.Path) == 0 || c.Path[0] != "spec" {
-			continue
-		}
-		if overridesParams(c) {
-			warnings = append(warnings, overriddenWarning(formatPath(c.Path), "params"))
-			continue
-		}
-		// Warn only about dropped fields. A field that was converted to a v1 field still has an
-		// effect.
-		if len(c.RoundTripped) > 0 {
-			continue
-		}
-		var dropped []string
-		for _, name := range slices.Sorted(maps.Keys(c.Original)) {
-			if slices.Contains([]string{"computeResources", "stepSpecs", "sidecarSpecs", "taskRunTemplate", "serviceAccountName", "podTemplate"}, name) {
-				warnings = append(warnings, overriddenWarning(formatPath(c.Path), name))
-			} else {
-				dropped = append(dropped, name)
-			}
-		}
-		if len(dropped) > 0 {
-			warnings = append(warnings, noEffectWarning(formatPath(c.Path), dropped...))
-		}
+	}
+	if len(dropped) > 0 {
+		warnings = append(warnings, noEffectWarning(formatPath(c.Path), dropped...))
 	}
 	return warnings
 }
