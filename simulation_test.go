@@ -370,6 +370,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1781754523 workload="storm" chaos=1`,
 		// The cache size check (invariant I10) must allow for deletions that a slow list or watch has not delivered yet.
 		`seed=270 workload="features" chaos=1`, `seed=316 workload="features" chaos=1`, `seed=368 workload="features" chaos=1`,
+		// A pod starts and is deleted, and its shard's range changes before the status shows the start. Invariant I3 must allow a new pod.
+		`seed=721608043 workload="features" chaos=1 sharded=true`,
 		// A TaskRun's pod loses its owner reference, and then the TaskRun times out. The TaskRun must not be retried while that pod is running.
 		`seed=462 workload="storm" chaos=1`,
 		// When a webhook denies a pod, the controller must back off between its attempts to create the pod.

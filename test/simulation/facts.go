@@ -105,7 +105,7 @@ func (f *Facts) see(e apiserver.Exchange) {
 		}
 		f.renewed[e.Actor] = e.At
 		if e.After != nil { // a shard that has released its range keeps that range's caches
-			f.ranges[e.Actor] = cmp.Or(e.After.GetAnnotations()["millrace/claim"], f.ranges[e.Actor])
+			f.seeRange(e.Actor, cmp.Or(e.After.GetAnnotations()["millrace/claim"], f.ranges[e.Actor]))
 		}
 	}
 	if isController(e.Actor) && work(e.Request) {

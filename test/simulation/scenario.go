@@ -34,6 +34,7 @@ func Scenarios() []Workload {
 		{Name: hangs, Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
 		{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
 		{Name: "only a watch shows a child", Duration: 2 * time.Minute, Users: childSeenOnlyInWatch},
+		{Name: PodsGoLate, Duration: 4 * time.Minute, Users: podsGoLate, PodFaults: podFault("a-pod", "deleted", 3*time.Second)},
 		lostFiles(),
 		{Name: MissedDeadline, Duration: 2 * time.Minute, Users: missesDeadline},
 		{Name: LateQuota, Duration: 2 * time.Minute, Users: lateQuota},
@@ -43,6 +44,19 @@ func Scenarios() []Workload {
 		{Name: "a term without workers", Duration: 30 * time.Minute, Users: termWithoutWorkers, check: formerLeaderKeepsOneKey},
 		{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
 	}
+}
+
+// PodsGoLate names the scenario in which started pods are deleted while their runs cannot be written. With shards, that happens after the first
+// replica has given part of its range to the others.
+const PodsGoLate = "pods go after the shards have settled"
+
+func podsGoLate(w *World) {
+	const settled = 2 * time.Minute
+	for _, ns := range []string{"amber", "blue", "cyan", "green", "lilac", "olive", "red", "white"} { // enough for every shard
+		w.creates(settled, ns, "a", twoSteps)
+	}
+	updatesRun := func(r apiserver.Request) bool { return updates(r) && r.Resource == "taskruns" }
+	w.rejects(settled+200*time.Millisecond, 15*time.Second, "503", updatesRun, shuttingDown())
 }
 
 // refusal returns a scenario with one run. The API server rejects that run's pod with err for the given duration (fault 17 in README.md).

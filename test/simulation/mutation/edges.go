@@ -26,6 +26,22 @@ func edgeMutations() []Mutation {
 	defer func() { *idle = 2 * len(p.Rejected) }()
 `,
 		},
+		{ // I3 allows a shard to forget the pods that started before its range changed.
+			Name: "new-range-forgets", Description: "a shard whose range has changed also forgets the pods that start and are deleted later", CaughtBy: "I3",
+			Dir: ".", Plans: []simulation.Plan{{Seed: seed, Workload: simulation.PodsGoLate, Sharded: true}},
+			Old: `	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
+`,
+			New: `	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
+	if mutationFirstValue(a.API, a) != a && mutated("new-range-forgets") {
+		a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, func(c indexer.Change) {
+			if pod, err := wire.Decode[corev1.Pod](c.Old); err == nil && len(pod.OwnerReferences) > 0 {
+				c.Key.Name = pod.OwnerReferences[0].Name
+				a.taskRunReconciler.Forget(c.Key, pod.OwnerReferences[0].UID)
+			}
+		})}
+	}
+`,
+		},
 		{ // I16 allows two simultaneous retests to swap their outcomes.
 			Name: "neither-reuses", Description: "after a crash, a retest takes its own reservation for the other retest's", CaughtBy: "I16",
 			Dir: "internal/engine/features/rerun", Plans: crashes, Compare: true,
