@@ -382,6 +382,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=1042379377 workload="trust" chaos=1`,
 		// A rerun gets a new PVC if only a finally task has succeeded, or if it repeats the one task that did.
 		`seed=461524907 workload="trust" chaos=1`, `seed=655818620 workload="trust" chaos=1`,
+		// A user copies a rerun before the controller has seen it. The copy is then a rerun of the same run, and may be refused too.
+		`seed=269268757 workload="trust" chaos=1`, `seed=269268760 workload="trust" chaos=1`,
 		// A rerun of a refused rerun is refused too.
 		`seed=655818624 workload="trust"`,
 		// While pods are forbidden, a run with a volumeClaimTemplate must not read its missing pod once more for each retry.

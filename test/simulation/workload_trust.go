@@ -235,6 +235,8 @@ func (t *team) copies(at time.Duration, d dice, b, source *build) {
 			}
 			if b.reruns != nil {
 				m = m.rerunOf(source.name)
+			} else if name := m.annotations[crds.AnnotationRerunOf]; name != "" && !strings.HasSuffix(m.annotations[crds.AnnotationReuseRequest], "/"+name) {
+				b.reruns = source.reruns // the controller has not marked the source yet, so this manifest asks for the same rerun
 			}
 			t.w.create(t.ns, b.name, m)
 		}
