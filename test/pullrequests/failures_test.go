@@ -21,7 +21,8 @@ func starterWith(t *testing.T, edits ...string) string {
 	return before + "    - name: test\n" + strings.NewReplacer(edits...).Replace(task) + "\n\n" + after
 }
 
-// The comment quotes the first task that failed. That is the task "failures", with its list, if Pipelines-as-Code knows of no other.
+// The comment quotes the first task that failed. That is the task "failures", with its list, if Pipelines-as-Code knows of no other,
+// or if both ended in the same second. The cases expect only text that both forms have.
 func TestStartersCommentNamesTheCause(t *testing.T) {
 	const (
 		image, command, field, steps = "image: docker.io/library/busybox", "sh -e test.sh", "runAfter: [fetch-source]", "        steps:"
@@ -41,14 +42,14 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		file, script      string
 		comment, describe []string
 	}{
-		"test": {starterWith(t), fail, []string{`test has the status "StepFailed"`, "FAIL login"}, []string{"test failed in step test", "FAIL login"}},
+		"test": {starterWith(t), fail, []string{"StepFailed", "FAIL login"}, []string{"test failed in step test", "FAIL login"}},
 		"token": {
 			starterWith(t, "{name: source}", "{name: source}, {name: git-auth}", "readOnly: true}", "readOnly: true}, {name: git-auth}"),
 			`echo "token $(cat /workspace/git-auth/git-provider-token)"; exit 1`, []string{"token ***"}, []string{"token ***"},
 		},
 		"OOM kill": {
 			starterWith(t, image, image+inStep+"computeResources: {limits: {memory: 64Mi}}"), "dd if=/dev/zero of=/dev/null bs=200M count=1",
-			[]string{`test has the status "StepOOM"`}, []string{"StepOOM", "out of memory"},
+			[]string{"StepOOM"}, []string{"StepOOM", "out of memory"},
 		},
 		"task's timeout": {
 			starterWith(t, field, field+inTask+"timeout: 45s"), "echo waiting for '<db>'; sleep 999",
@@ -76,11 +77,11 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		"one combination": {
 			starterWith(t, field, field+inTask+"matrix: {params: [{name: os, value: [linux, windows]}]}",
 				steps, "        params: [{name: os}]\n"+steps, image, image+inStep+"env: [{name: OS, value: $(params.os)}]"),
-			"test $OS = windows || exit 0; " + fail, []string{`test has the status "StepFailed"`, "FAIL login"}, []string{"os=windows", "FAIL login"},
+			"test $OS = windows || exit 0; " + fail, []string{"StepFailed", "FAIL login"}, []string{"os=windows", "FAIL login"},
 		},
 		"two tasks": {
 			starterWith(t, command, otherTask(field+", ", "echo unused variable; "+fail)), fail,
-			[]string{`has the status "StepFailed"`, "FAIL login"}, []string{"test failed", "other failed", "FAIL login", "unused variable"},
+			[]string{"StepFailed", "FAIL login"}, []string{"test failed", "other failed", "FAIL login", "unused variable"},
 		},
 		"nested pipeline": {
 			starterWith(t, command, nested(fail)), "", []string{"outer/a: StepFailed", "FAIL login"}, []string{"outer", "FAIL login"},
@@ -97,7 +98,7 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		"sidecar's crash": {
 			starterWith(t, steps, `        sidecars: [{name: db, image: busybox, script: "echo FATAL no password; exit 3",
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]`+"\n"+steps), "sleep 3; echo connection refused; exit 1",
-			[]string{`test has the status "SidecarFailed"`, "connection refused"}, []string{"FATAL no password", "connection refused"},
+			[]string{"SidecarFailed", "connection refused"}, []string{"FATAL no password", "connection refused"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
