@@ -302,3 +302,12 @@ func TestResultWithALineOfASecretFileGivesAWarning(t *testing.T) {
 	p.masked(`printf '[{"key":"url","value":"%s","type":1}]' $TOKEN >$POD/message`, token, "-results", "url", "-termination_path", p.path("message")).
 		wantExit(0).wantLog("", warning)
 }
+
+func TestUserAndHostNamesAreMaskedOnlyOnRequest(t *testing.T) {
+	const script = "echo $PASSWORD $DB_HOST $DB_USER $API_USER"
+	variables := []string{"PASSWORD=7fQx2mVd9kLp4sR", "DB_HOST=billing-db.corp.example.com", "DB_USER=billing_admin", "API_USER=k8Zq2LxP0vRt7Yw"}
+	newMaskedPod(t, 1).masked(script, variables[:3]).wantExit(0).wantLog("*** billing-db.corp.example.com billing_admin\n", "")
+	c := newMaskedPod(t, 1).masked(script, variables)
+	c.Args = slices.Insert(c.Args, slices.Index(c.Args, "-explain")+1, "-mask", "-all")
+	c.wantExit(0).wantLog("*** *** *** ***\n", "")
+}

@@ -6,7 +6,7 @@
 // The entrypoint starts the first form. A step runs the second, to register a value. The container that saves build caches
 // runs the third, to look for the secrets of all steps in files; see serveScans.
 //
-//	mask filter [-last | -alone] [-message FILE] [-explain] [-value VALUE]... [-public PATH=COPY]... [PATH]...
+//	mask filter [-last | -alone] [-message FILE] [-explain] [-all] [-value VALUE]... [-public PATH=COPY]... [PATH]...
 //	mask < VALUE
 //	mask scan -state DIRECTORY [-only_named] [-value VALUE]... [-public PATH=COPY]... [PATH]...
 //
@@ -17,7 +17,7 @@
 //
 //  1. The secrets are the files at or below each PATH, the variables whose names start with
 //     MILLRACE_SECRET_N_, each VALUE and the registered values. With -public, a file that has the same content
-//     at or below COPY is no secret. Nor is what a [publicFinder] recognizes.
+//     at or below COPY is no secret. Without -all, nor is what a [publicFinder] recognizes.
 //  2. The filters of a pod start in the order of their steps, before any command runs. Each takes the
 //     earlier steps' secrets from the state directory and leaves them, with its own, for the next
 //     filter. With -last, it leaves nothing. With -alone, as in a sidecar, it does not use the state directory.
@@ -98,6 +98,7 @@ func runFilter(stateDir string, args []string) error {
 	last := flags.Bool("last", false, "this is the pod's last step")
 	alone := flags.Bool("alone", false, "share no secrets with the steps")
 	explain := flags.Bool("explain", false, "log what is not masked")
+	all := flags.Bool("all", false, "also mask user names, host names and the other parts of a Secret that are usually public")
 	message := flags.String("message", "", "a sidecar's termination message, which is masked at the end")
 	given, err := parseSources(flags, args)
 	if err != nil {
@@ -107,7 +108,7 @@ func runFilter(stateDir string, args []string) error {
 		stateDir = ""
 	}
 	known := newSecrets(stateDir)
-	known.explain = *explain
+	known.explain, known.public.disabled = *explain, *all
 	given.addTo(known)
 	if err := known.load(*last); err != nil {
 		return err

@@ -12,6 +12,8 @@ type publicFinder struct {
 	nameKey, hostKey, urlKey   *regexp.Regexp
 	words, host, url           *regexp.Regexp
 	structure, field, sshEntry *regexp.Regexp
+
+	disabled bool // nothing is public, because the user has asked to mask every value
 }
 
 // words matches a name that a person has chosen, such as ci-bot2.
@@ -34,6 +36,9 @@ func newPublicFinder() publicFinder {
 
 // isPublicValue reports whether text is a user, a host or a similar name, and key says so.
 func (f publicFinder) isPublicValue(key, text string) bool {
+	if f.disabled {
+		return false
+	}
 	lower := strings.ToLower(key)
 	if strings.HasSuffix(lower, "known_hosts") {
 		return !strings.Contains(text, "PRIVATE KEY")
@@ -58,7 +63,8 @@ func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool)
 		if isArmor {
 			inPublicBlock = public && strings.HasPrefix(line, "-----BEGIN ")
 		}
-		if public || inPublicBlock && !strings.ContainsAny(line, " :-_") || isText && f.isPublicLine(line, len(all) > 1) {
+		isPublic := public || inPublicBlock && !strings.ContainsAny(line, " :-_") || isText && f.isPublicLine(line, len(all) > 1)
+		if isPublic && !f.disabled {
 			hasPublic = true
 		} else if isMaskable(line) {
 			lines = append(lines, line)

@@ -26,6 +26,17 @@ func TestUsersAndHostsStayVisibleOnlyUnderSuchAName(t *testing.T) {
 	}
 }
 
+func TestWithAllNothingInASecretIsPublic(t *testing.T) {
+	known := newSecrets("")
+	known.public.disabled = true
+	known.add("/config", "server: https://k8s.example.com:6443\n"+certificate)
+	known.addFile("/ssh/known_hosts", knownHosts)
+	known.addFile("/git/username", "release-bot")
+	for line := range strings.Lines("server: https://k8s.example.com:6443\nrelease-bot\n" + certificate + knownHosts) {
+		require.Equal(t, maskWhole(known.matcher(), line), "***\n")
+	}
+}
+
 const (
 	certificate = "-----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIUQ2VydGlmaWNhdGVCb2R5MTIzNDU2\n-----END CERTIFICATE-----\n"
 	knownHosts  = "# git.example.com:22 SSH-2.0-OpenSSH_9.2\ngit.example.com ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIE1hZGVVcEhvc3RLZXk\n"

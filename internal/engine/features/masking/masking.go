@@ -38,7 +38,7 @@ type mode int
 
 const (
 	whereNeeded mode = iota
-	always           // a user has asked for it, so the log also says what is not masked
+	always           // a user has asked for it, so user and host names are masked too, and the log says what is not masked
 	never
 )
 
@@ -101,7 +101,7 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 // filterFor returns what a container needs to run the filter with these options.
 func filterFor(d *pod.Draft, c corev1.Container, passed []string, options ...string) pod.StepAddition {
 	if modeOf(d) == always {
-		options = append(options, "-explain")
+		options = append(options, "-explain", "-all")
 	}
 	a, secretArgs := findSecrets(d, c, passed)
 	for _, arg := range slices.Concat([]string{"filter"}, options, secretArgs) {

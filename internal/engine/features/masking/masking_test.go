@@ -76,6 +76,27 @@ func TestTaskIsMaskedIfItHasASecret(t *testing.T) {
 	}
 }
 
+// A namespace's default reaches the pod as the run's annotation.
+func TestEveryValueIsMaskedOnlyIfAUserAsksForMasking(t *testing.T) {
+	const task = `{steps: [{image: i, command: [c], ` + fromSecret + `}], sidecars: [{name: s, image: i, command: [c], ` + fromSecret + `}]}`
+	for name, c := range map[string]struct {
+		annotations string
+		edit        func(*pod.Input)
+		want        bool
+	}{
+		"the default":      {},
+		"the annotation":   {annotations: crds.AnnotationMaskSecrets + `: "true"`, want: true},
+		"the feature flag": {edit: func(in *pod.Input) { in.Config.MaskSecrets = new(true) }, want: true},
+		"required":         {edit: func(in *pod.Input) { in.Config.RequireMaskSecrets = []string{"*"} }, want: true},
+	} {
+		for _, container := range podOf(c.annotations, task, c.edit).Spec.Containers {
+			if got := slices.Contains(container.Args, "-all"); got != c.want {
+				t.Errorf("%s: %s has -all: %t, want %t", name, container.Name, got, c.want)
+			}
+		}
+	}
+}
+
 func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
 	const masked = "/tekton/bin/entrypoint sidecar -mask filter -mask -alone -mask -message=/dev/termination-log -mask " + accountTokenPath + " -- "
 	for _, c := range []struct{ name, annotations, sidecar, want string }{
