@@ -43,6 +43,7 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 	if !ok {
 		return warnings, err
 	}
+	const nothingRan = "every task was skipped, so nothing ran"
 	var skipped []string
 	for _, t := range run.Status.SkippedTasks {
 		if slices.Contains(p.args.Only, t.Name) {
@@ -54,8 +55,10 @@ func (p *Plan) VerifyCompleted(completed runspec.Run, children []runspec.Run, ch
 		return append(warnings, skipped...), err
 	case len(skipped) > 0:
 		return nil, errors.New(strings.Join(skipped, "\n"))
+	case p.AllowUntested:
+		return []string{nothingRan}, nil
 	default:
-		return nil, errors.New("every task was skipped, so nothing ran; pass the -p or --placeholder values that let a task run")
+		return nil, errors.New(nothingRan + "; pass the -p or --placeholder values that let a task run, or --allow-untested")
 	}
 }
 
@@ -156,7 +159,7 @@ func (p *Plan) verify(run any, changed map[string][]string) (warnings []string, 
 			return slices.ContainsFunc(users, func(t *sourceTask) bool { return t.sees(upload, file) })
 		})
 		switch unused := fmt.Sprintf("no task that runs uses the workspace %q, so the result does not depend on the upload", upload); {
-		case len(users) == 0 && (p.args.substitution != nil || len(changed[upload]) > 0):
+		case len(users) == 0 && !p.AllowUntested && (p.args.substitution != nil || len(changed[upload]) > 0):
 			err = errors.Join(err, errors.New(unused+"; check the -w flag and the tasks' when expressions"))
 		case len(users) == 0:
 			warnings = append(warnings, unused)

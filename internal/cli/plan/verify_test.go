@@ -157,7 +157,7 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		testRan    = `childReferences: [{name: t, pipelineTaskName: test}], skippedTasks: [{name: first, reason: Because}]`
 		noneRan    = `skippedTasks: [{name: test, reason: Because}]`
 		onlyTest   = `--only test: the task was skipped (Because); pass the -p or --result values that let it run`
-		nothingRan = "every task was skipped, so nothing ran; pass the -p or --placeholder values that let a task run"
+		nothingRan = "every task was skipped, so nothing ran; pass the -p or --placeholder values that let a task run, or --allow-untested"
 		catalog    = `{params: [{name: deleteExisting, default: "true"}], steps: [{image: i}]}`
 		inCluster  = `pipelineRef: {name: p}, workspaces: [{name: source, emptyDir: {}}]`
 	)
@@ -208,6 +208,22 @@ func TestVerifyCompletedUsesWhatRanInTheCluster(t *testing.T) {
 		if got := verdict(r.VerifyCompleted(&completed, []runspec.Run{child}, nil)); got != tc.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, tc.want)
 		}
+	}
+}
+
+func TestAllowUntestedOnlyWarnsOfSkippedTasks(t *testing.T) {
+	const skipped = `skippedTasks: [{name: test, reason: Because}]`
+	for status, want := range map[string]string{
+		skipped: "every task was skipped, so nothing ran",
+		skipped + `, childReferences: [{name: c, pipelineTaskName: first}]`: `no task that runs uses the workspace "source", ` +
+			`so the result does not depend on the upload`,
+	} {
+		r := mustBuild(t, beforeTest(`taskRef: {name: lint}`), Arguments{Workspaces: []string{"source=."}})
+		completed, changed := *r.Run.(*crds.PipelineRun), map[string][]string{"source": {"main.c"}}
+		require.NoError(t, yaml.Unmarshal([]byte(`{conditions: [{type: Succeeded, status: "True"}], `+status+`}`), &completed.Status))
+		require.Contains(t, verdict(r.VerifyCompleted(&completed, nil, changed)), "error: ")
+		r.AllowUntested = true
+		require.Equal(t, verdict(r.VerifyCompleted(&completed, nil, changed)), want)
 	}
 }
 

@@ -44,7 +44,7 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.AllowClone, "allow-clone", false,
 		"let a task replace the uploaded files with a commit, without an error or an advance warning")
 	flags.BoolVar(&f.AllowUntested, "allow-untested", false,
-		"only warn if the run succeeds although a step has replaced your changes, or a task has used another copy of a definition that you changed")
+		"only warn if the run succeeds although its tasks were skipped, a step has replaced your changes, or a task has used another copy of your definition")
 	flags.StringArrayVar(&f.Results, "result", nil,
 		"supply a result of a task that is left out as TASK.NAME=VALUE, with arrays and objects as for -p; "+
 			"TASK.status and TASK.reason supply those variables; repeatable")
