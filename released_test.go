@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/runwarning"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 )
@@ -22,6 +23,9 @@ const (
 	storedBy070 = "testdata/released/aaca8846.json"
 )
 
+// storedBy080 has the objects that the controller of 0.8.0 stored on the simulated API server, with simulated pods. Do not edit it.
+const storedBy080 = "testdata/released/c94d26b0.json"
+
 // A restoredNamespace is the namespace of such a file in an installation.
 type restoredNamespace struct {
 	*installation
@@ -29,9 +33,9 @@ type restoredNamespace struct {
 	name string
 }
 
-func withEachRelease(t *testing.T, test func(restoredNamespace)) {
+func withEachRelease(t *testing.T, files []string, test func(restoredNamespace)) {
 	t.Helper()
-	for _, file := range []string{storedBy060, storedBy070} {
+	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) { withStoredRecords(t, file, test) })
 	}
 }
@@ -66,6 +70,19 @@ func (n restoredNamespace) copyRun(stored, name string) {
 	time.Sleep(time.Minute)
 }
 
+// completeCustomRun makes a CustomRun succeed, and lets the controller continue its pipeline.
+func (n restoredNamespace) completeCustomRun(name string) {
+	n.t.Helper()
+	_, err := n.actor.Patch("customruns", "status", n.key(name), `{"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
+	require.NoError(n.t, err)
+	time.Sleep(time.Minute)
+}
+
+func (n restoredNamespace) pipelineRun(name string) *crds.PipelineRun {
+	run, _ := n.server.Object(crds.ResourcePipelineRuns, n.key(name))
+	return apiserver.As[crds.PipelineRun](run)
+}
+
 // wantInPod checks that the spec of a pod contains a text.
 func (n restoredNamespace) wantInPod(name, text string) {
 	n.t.Helper()
@@ -82,17 +99,15 @@ func (n restoredNamespace) wantInPod(name, text string) {
 
 // The Tasks were edited after the run had pinned them.
 func TestReleasedSharedPinsAreUsed(t *testing.T) {
-	withEachRelease(t, func(n restoredNamespace) {
-		_, err := n.actor.Patch("customruns", "status", n.key("pinned-gate"), `{"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
-		require.NoError(n.t, err)
-		time.Sleep(time.Minute)
+	withEachRelease(t, []string{storedBy060, storedBy070, storedBy080}, func(n restoredNamespace) {
+		n.completeCustomRun("pinned-gate")
 		n.wantInPod("pinned-one-pod", "one pinned")
 		n.wantInPod("pinned-two-pod", "two pinned")
 	})
 }
 
 func TestReleasedReuseRecordIsContinued(t *testing.T) {
-	withStoredRecords(t, storedBy070, func(n restoredNamespace) {
+	withEachRelease(t, []string{storedBy070, storedBy080}, func(n restoredNamespace) {
 		claim := n.server.Objects("persistentvolumeclaims")[0].GetName()
 		n.copyRun("tested", "retest")
 		n.wantInPod("retest-test-pod", `"claimName":"`+claim+`"`)
@@ -107,13 +122,12 @@ func TestReleasedReuseRecordWithoutEvidenceRunsEveryTask(t *testing.T) {
 	withStoredRecords(t, storedBy060, func(n restoredNamespace) {
 		n.copyRun("tested", "retest")
 		n.wantInPod("retest-build-pod", "retest-build")
-		run, _ := n.server.Object(crds.ResourcePipelineRuns, n.key("retest"))
-		require.Contains(n.t, apiserver.As[crds.PipelineRun](run).Status.Annotations[crds.StatusNotReused], "commit")
+		require.Contains(n.t, n.pipelineRun("retest").Status.Annotations[crds.StatusNotReused], "commit")
 	})
 }
 
 func TestReleasedCacheRecordIsRestored(t *testing.T) {
-	withEachRelease(t, func(n restoredNamespace) {
+	withEachRelease(t, []string{storedBy060, storedBy070}, func(n restoredNamespace) {
 		record, _ := n.server.Object("resolutionrequests", n.key("millrace-caches"))
 		var entry struct{ Digest string }
 		for _, value := range apiserver.As[crds.ResolutionRequest](record).Status.Annotations {
@@ -121,5 +135,51 @@ func TestReleasedCacheRecordIsRestored(t *testing.T) {
 		}
 		n.copyRun("saves", "restores")
 		n.wantInPod("restores-a-pod", entry.Digest)
+	})
+}
+
+// The stored run's task "build" has read the ConfigMap.
+func TestReleasedReadsAreCompared(t *testing.T) {
+	withStoredRecords(t, storedBy080, func(n restoredNamespace) {
+		_, err := n.actor.Patch("configmaps", "", n.key("settings"), `{"data":{"level":"2"}}`)
+		require.NoError(n.t, err)
+		n.copyRun("tested", "retest")
+		n.wantInPod("retest-build-pod", "settings")
+		require.Contains(n.t, n.pipelineRun("retest").Status.Annotations[crds.StatusNotReused], "settings")
+	})
+}
+
+// The task "login" has written a secret to a result, which the task "use" gets after the gate.
+func TestReleasedSecretMarksMaskALaterTask(t *testing.T) {
+	withStoredRecords(t, storedBy080, func(n restoredNamespace) {
+		n.completeCustomRun("secret-gate")
+		n.wantInPod("secret-use-pod", `"-mask","-value=tok-7fQx2mVd"`)
+	})
+}
+
+func TestReleasedWarningsAreRead(t *testing.T) {
+	withStoredRecords(t, storedBy080, func(n restoredNamespace) {
+		require.Equal(n.t, runwarning.Of(n.pipelineRun("warned").Status.Annotations), runwarning.List{{
+			Reason:  runwarning.NotReused,
+			Message: `every task runs: millrace.dev/reuse-key is "main": use the full hash of the commit, as text or from a string param`,
+		}})
+	})
+}
+
+// Both matrices have the entries "web" and "api", and run one at a time. Only the first child exists.
+func TestReleasedRunKeepsNumberingItsChildren(t *testing.T) {
+	withStoredRecords(t, storedBy080, func(n restoredNamespace) {
+		want := []string{"limited-build-0 web", "limited-build-1 api", "limited-sign-0 web", "limited-sign-1 api"}
+		for _, child := range want {
+			n.completeCustomRun(strings.Fields(child)[0])
+		}
+		var got []string
+		for _, object := range n.server.Objects("customruns") {
+			if run := apiserver.As[crds.CustomRun](object); run.Labels[crds.LabelPipelineRun] == "limited" {
+				got = append(got, run.Name+" "+run.Spec.Params[0].Value.StringVal)
+			}
+		}
+		require.Equal(n.t, got, want)
+		require.Equal(n.t, n.pipelineRun("limited").Succeeded().Status, corev1.ConditionTrue)
 	})
 }
