@@ -28,7 +28,7 @@ export CGO_ENABLED ?= 0
 # checkouts. make lint runs vet, so go test does not have to.
 export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath -vet=off)
 # The releases that the install test upgrades from, oldest first. The runs that were recorded on the last one must keep working.
-RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840 aaca8846
+RELEASE_COMMITS := 383e0e7 a227d94 08948e1 0a8e3eb0 675f8b8e 358f4840 aaca8846 c94d26b0
 FROM_RELEASES = $(if $(filter file,$(origin FROM)),$(RELEASE_COMMITS),$(FROM))
 
 # Make ignores a misspelled variable, and runs other tests than you asked for. A known name is in capitals, and occurs in the source.

@@ -38,7 +38,7 @@ archive .build/manifests --transform s,^chart,millrace, chart | gzip --no-name >
 cp .build/schemas/millrace.schema.json "$work/dist"
 archive .build schemas | gzip --no-name >"$work/dist/schemas.tar.gz"
 cp examples/pipeline.yaml "$work/dist/example.yaml"
-cp hack/dist/{README.md,kustomization.yaml} CHANGELOG.md "$work/dist"
+cp hack/dist/{README.md,kustomization.yaml} CHANGELOG{,-old}.md "$work/dist"
 
 cp LICENSE docs/millrace.1 "$work/cli"
 for platform in $platforms; do
