@@ -153,7 +153,7 @@ func TestAdminAPITokenIsSentOnlyToTheConfiguredGitServer(t *testing.T) {
 	}
 	f.fails(providerRef+" scmType=gitlab", "requires param token")
 	f.fails(providerRef+" org=..", "'..'")
-	f.fails(providerRef+" token=api", "namespace team")
+	f.fails(providerRef+" token=api", "Secret team/api")
 	equal(t, "requests", f.requests.Load(), 0)
 }
 

@@ -89,15 +89,26 @@ func (r *request) httpClient(authorization string) egress.Client {
 
 // secretValue returns one value of a Secret, without trailing newlines.
 func (r *request) secretValue(ctx context.Context, namespace, name, key string) (string, error) {
-	secret, err := r.getSecret(ctx, namespace, name)
+	data, err := r.secretData(ctx, namespace, name)
 	if err != nil {
 		return "", err
 	}
-	value, ok := secret.Data[key]
+	value, ok := data[key]
 	if !ok {
-		return "", fmt.Errorf("the Secret %s/%s has no key %q: add it or name another key", namespace, name, key)
+		return "", fmt.Errorf("cannot read the key %q of the Secret %s/%s: check that the Secret exists and has that key", key, namespace, name)
 	}
 	return strings.TrimRight(string(value), "\r\n"), nil
+}
+
+// secretData returns no keys for a Secret that does not exist, so that a run's error does not reveal which Secrets a namespace has.
+func (r *request) secretData(ctx context.Context, namespace, name string) (map[string][]byte, error) {
+	secret, err := r.getSecret(ctx, namespace, name)
+	if apierrors.IsNotFound(err) {
+		return map[string][]byte{}, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return secret.Data, nil
 }
 
 func (r *request) getSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {

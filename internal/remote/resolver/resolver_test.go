@@ -39,12 +39,12 @@ func TestHTTPResolverAuthenticatesAndVerifiesDigests(t *testing.T) {
 	f.fails(ref+" digest=md5:0", "param digest")
 	f.fails(ref+" http-username=", "missing required params: http-username")
 	f.fails(ref+" http-password-secret=a/canary", "names a Secret")
-	f.fails(ref+" http-password-secret-key=other", `no key "other"`)
+	f.fails(ref+" http-password-secret-key=other", `cannot read the key "other" of the Secret team/login: check that the Secret exists`)
 	f.fails(ref+" cache=sometimes", "invalid cache mode")
 	f.fails("http url=https://canary@files.test/task?token=canary", "HTTP 401")
 	f.fails("http url=file:///task", "must be an http")
 	f.namespace = "other"
-	f.fails(ref, "namespace other")
+	f.fails(ref, `cannot read the key "password" of the Secret other/login: check that the Secret exists`)
 }
 
 // CVE-2026-40924: every resolver limits the size of a response, so that a server cannot exhaust the controller's memory.

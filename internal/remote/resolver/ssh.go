@@ -42,16 +42,16 @@ func (r *request) sshRemote(ctx context.Context, address git.SSHAddress) (git.SS
 	name, key := r.params["gitToken"], cmp.Or(r.params["gitTokenKey"], corev1.SSHAuthPrivateKey)
 	missing := fmt.Errorf("an SSH URL needs a private key: set param gitToken to a Secret with the keys %s and known_hosts", key)
 	if name != "" {
-		secret, err := r.getSecret(ctx, r.namespace, name)
+		data, err := r.secretData(ctx, r.namespace, name)
 		if err != nil {
 			return remote, err
 		}
 		// Tekton ignores the gitToken param for SSH URLs, so an existing run may name a Secret that
 		// holds an HTTP token. Use the value only if it is a private key.
-		if value := string(secret.Data[key]); strings.Contains(value, "PRIVATE KEY") {
-			remote.Keys, knownHosts = []string{value}, append(knownHosts, string(secret.Data["known_hosts"]))
+		if value := string(data[key]); strings.Contains(value, "PRIVATE KEY") {
+			remote.Keys, knownHosts = []string{value}, append(knownHosts, string(data["known_hosts"]))
 		}
-		missing = fmt.Errorf("the Secret %s/%s has no SSH private key in %q: add it, or set param gitTokenKey", r.namespace, name, key)
+		missing = fmt.Errorf("cannot read an SSH private key from %q of the Secret %s/%s: check that both exist, or set param gitTokenKey", key, r.namespace, name)
 	}
 	remote.KnownHosts = strings.Join(knownHosts, "\n")
 	if remote.Keys == nil {

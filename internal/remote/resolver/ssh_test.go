@@ -204,7 +204,7 @@ func TestSSHKeyComesFromSecretOrControllerHome(t *testing.T) {
 	for key, want := range map[string]string{
 		otherKey.pem:         `rejected the SSH key of user "git"`,
 		"PRIVATE KEY canary": "private key is invalid",
-		"":                   `team/login has no SSH private key in "ssh-privatekey"`,
+		"":                   `cannot read an SSH private key from "ssh-privatekey" of the Secret team/login`,
 	} {
 		f.sshSecret(key, s.entry(hostKey))
 		f.fails(s.ref, want)
