@@ -38,6 +38,8 @@ type TaskRunStatus struct {
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Type=object
 	TaskSpec *TaskSpec `json:"taskSpec,omitempty"`
+	// ResolvedTaskNamespace is the namespace of the Task and its StepActions, if that is not the run's.
+	ResolvedTaskNamespace string `json:"resolvedTaskNamespace,omitempty"`
 	// Provenance records the task's source and the feature flags.
 	Provenance *Provenance `json:"provenance,omitempty"`
 	// SpanContext identifies the run's trace.

@@ -29,7 +29,7 @@ func keptSecrets(ctx context.Context, client *cluster.Client, p *plan.Plan, need
 		}
 		seen[n] = true
 		object, err := cluster.Read[map[string]any](ctx, client.Object(n.Kind, n.Namespace, n.Name))
-		queue = append(queue, referencesIn(*object)...)
+		queue = append(queue, referencesIn(*object, n.Namespace)...)
 		for _, secret := range p.SecretNames {
 			// Needs has applied the params of a Task that the run refers to. In any other definition, a param's default may name the Secret.
 			isResolved := n.Kind == crds.KindTask && slices.Contains(p.Unresolved(), n)
@@ -48,14 +48,18 @@ func keptSecrets(ctx context.Context, client *cluster.Client, p *plan.Plan, need
 	return slices.Compact(slices.Sorted(slices.Values(warnings)))
 }
 
-// referencesIn returns the definitions that a Pipeline or Task refers to.
-func referencesIn(object map[string]any) (found []plan.Need) {
+// referencesIn returns the definitions that a Pipeline or Task refers to. namespace is the object's, or "" for the run's.
+func referencesIn(object map[string]any, namespace string) (found []plan.Need) {
 	kinds := map[string]string{"pipelineRef": crds.KindPipeline, "taskRef": crds.KindTask, "ref": crds.KindStepAction}
 	runspec.EachObject(object["spec"], "", func(path string, fields map[string]any) {
 		if kind := kinds[path[strings.LastIndex(path, ".")+1:]]; kind != "" {
 			var ref crds.TaskRef
 			if runspec.Convert(fields, &ref); cmp.Or(ref.APIVersion, crds.APIVersion) == crds.APIVersion { // otherwise it is a custom task
-				found = append(found, plan.InCluster(kind, ref.Name, ref.ResolverRef))
+				need := plan.InCluster(kind, ref.Name, ref.ResolverRef)
+				if object["kind"] == crds.KindTask && ref.Resolver == "" { // a Task's StepActions are beside it
+					need.Namespace = namespace
+				}
+				found = append(found, need)
 			}
 		}
 	})

@@ -50,7 +50,11 @@ func (e *execution) addTaskLookups(ctx context.Context, run *crds.TaskRun, all m
 	}
 	for _, step := range cmp.Or(spec, &crds.TaskSpec{}).Steps {
 		if step.Ref != nil {
-			all[newLookup(crds.KindStepAction, "", step.Ref.Name, step.Ref.ResolverRef)] = true
+			action := newLookup(crds.KindStepAction, "", step.Ref.Name, step.Ref.ResolverRef)
+			if step.Ref.Resolver == "" {
+				action.inCluster.Namespace = run.Status.ResolvedTaskNamespace
+			}
+			all[action] = true
 		}
 	}
 }

@@ -135,7 +135,7 @@ func (p *Pass) loadRemoteDefinitions(ctx context.Context, refs []planner.RemoteR
 			return err
 		}
 		if task != nil {
-			remote.Spec = &task.Spec
+			remote.Spec, remote.ActionNamespace = &task.Spec, resolution.ActionNamespace(p.Run, ref.Ref.Resolver, task)
 		}
 		remote.Ref = ref.Ref
 		resolved[id], p.Definitions.Remote[ref.Task] = remote, remote

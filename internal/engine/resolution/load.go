@@ -18,8 +18,8 @@ import (
 type Reference[T any] struct {
 	// Embedded is a definition that is part of the run. Load modifies it.
 	Embedded *T
-	// Name is the name of an object in the run's namespace.
-	Name string
+	// Name is the name of an object in Namespace, which defaults to the run's; see [ActionNamespace].
+	Name, Namespace string
 	// Remote is a reference to a resolver.
 	Remote crds.ResolverRef
 
@@ -37,6 +37,8 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 	switch {
 	case ref.Embedded != nil:
 		definition = ref.Embedded
+	case ref.Name != "" && ref.Namespace != "":
+		definition, out, err = loadFromNamespace(ctx, s, kind, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, find)
 	case ref.Name != "":
 		definition, out, err = loadByName(ctx, s, types.NamespacedName{Namespace: s.Run.GetNamespace(), Name: ref.Name}, find)
 	default:
@@ -49,7 +51,7 @@ func Load[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], f
 
 	// Skip the checks if the definition did not come from a resolver. It passed admission when it
 	// was created, and has no source that a VerificationPolicy could match.
-	if out.Document == nil {
+	if ref.Embedded != nil || ref.Name != "" {
 		s.warnAboutInvalidAnnotations(kind, definition)
 		return definition, out, nil
 	}
@@ -96,6 +98,30 @@ func loadByName[T any](ctx context.Context, s *Scope, key types.NamespacedName, 
 		return nil, Outcome{Pending: true, Poll: missingDefinitionPollInterval}, nil
 	}
 	return definition, Outcome{Err: permanent}, err
+}
+
+// loadFromNamespace reads an object of another namespace as the cluster resolver would, so that the resolver's settings limit which
+// namespaces a run can read. As for any object that is selected by name, the outcome has no source.
+func loadFromNamespace[T any](ctx context.Context, s *Scope, kind string, key types.NamespacedName, find Finder[T]) (*T, Outcome, error) {
+	ref := crds.ResolverRef{Resolver: crds.ResolverCluster, Params: crds.Params{
+		{Name: "kind", Value: crds.NewString(kind)},
+		{Name: "name", Value: crds.NewString(key.Name)},
+		{Name: "namespace", Value: crds.NewString(key.Namespace)},
+	}}
+	definition, out, err := loadFromResolver(ctx, s, kind, Reference[T]{Remote: ref}, find)
+	if out.Source = nil; out.Err != nil {
+		out.Err = fmt.Errorf("the Task takes its StepActions from its own namespace, %s: %w", key.Namespace, out.Err)
+	}
+	return definition, out, err
+}
+
+// ActionNamespace returns the namespace of the StepActions that a Task's steps refer to by name, or "" for the run's namespace.
+// resolver is the one that returned the Task, if any. Only the cluster resolver knows a Task's namespace: any other document can claim any namespace.
+func ActionNamespace(run metav1.Object, resolver string, task *crds.Task) string {
+	if resolver != crds.ResolverCluster || task.Namespace == run.GetNamespace() {
+		return ""
+	}
+	return task.Namespace
 }
 
 func loadFromResolver[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], find Finder[T]) (*T, Outcome, error) {

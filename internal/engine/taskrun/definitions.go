@@ -62,7 +62,8 @@ func (p *Pass) observeNamespaceDefaults() error {
 func (p *Pass) observeStepActions(ctx context.Context, scope *resolution.Scope) error {
 	p.StepActions = taskspec.Actions{}
 	for _, name := range taskspec.ActionNames(taskspec.Written(p.Run, p.Task)) {
-		action, outcome, err := resolution.Load(ctx, scope, crds.KindStepAction, resolution.Reference[crds.StepAction]{Name: name}, p.getStepAction)
+		from := resolution.Reference[crds.StepAction]{Name: name, Namespace: taskspec.ActionNamespace(p.Run, p.Task)}
+		action, outcome, err := resolution.Load(ctx, scope, crds.KindStepAction, from, p.getStepAction)
 		if err != nil {
 			return err
 		}
@@ -104,7 +105,7 @@ func (p *Pass) observeRemoteStepActions(ctx context.Context, scope *resolution.S
 
 func (p *Pass) resolutionScope() *resolution.Scope {
 	rules := p.Config.validationOptions()
-	rules.Artifacts, rules.Defaults.Resolver = p.Config.Artifacts, p.Config.DefaultResolver
+	rules.Defaults.Resolver = p.Config.DefaultResolver
 	return &resolution.Scope{
 		Hooks: p.r.parts.Resolution, Run: p.Run, Owner: layout.Owner(p.Run), GetRequest: p.API.GetRequest,
 		Watched: p.Config.Namespace, External: p.Config.Resolver, Timeout: p.Config.ResolutionTimeout, Now: time.Now(), Rules: &rules,

@@ -28,6 +28,8 @@ type Request struct {
 	PatchType               types.PatchType
 	Body                    []byte
 	Err                     error
+
+	definitionNamespace string // set only for a read of a Task or StepAction
 }
 
 // String returns the request in the form that transcript files (golden-file tests) use, such as "patch taskrun/status build".
@@ -76,8 +78,10 @@ func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 // parseRequest parses a request for /api/v1/namespaces/default/RESOURCE/NAME/SUBRESOURCE, or a similar path under /apis/GROUP.
 func parseRequest(in *http.Request) (*Request, error) {
 	prefix, suffix, namespaced := strings.Cut(in.URL.Path, "/namespaces/")
-	if in.Method == http.MethodGet && strings.Contains(suffix, "/tasks/") { // the cluster resolver can read a Task of another namespace
-		_, suffix, _ = strings.Cut(suffix, "/")
+	var definitionNamespace string
+	isDefinition := strings.Contains(suffix, "/tasks/") || strings.Contains(suffix, "/stepactions/")
+	if in.Method == http.MethodGet && isDefinition { // the cluster resolver can read another namespace
+		definitionNamespace, suffix, _ = strings.Cut(suffix, "/")
 	} else if namespaced {
 		suffix, namespaced = strings.CutPrefix(suffix, Namespace+"/")
 	}
@@ -91,7 +95,7 @@ func parseRequest(in *http.Request) (*Request, error) {
 	}
 	r := &Request{Verb: strings.ToLower(in.Method), Kind: kind.Name(), Query: in.URL.Query(), PatchType: types.PatchType(in.Header.Get("Content-Type"))}
 	r.Name, r.Subresource, _ = strings.Cut(suffix, "/")
-	r.Resource.Resource = resource
+	r.Resource.Resource, r.definitionNamespace = resource, definitionNamespace
 	if groupVersion, ok := strings.CutPrefix(prefix, "/apis/"); ok {
 		r.Resource.Group = path.Dir(groupVersion)
 	}

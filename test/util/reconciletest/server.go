@@ -85,7 +85,7 @@ func (s *Server) Serve(r *Request) ([]byte, error) {
 		return s.create(r)
 	case r.Verb == "create":
 		return nil, apierrors.NewAlreadyExists(r.Resource, r.Name)
-	case stored == nil:
+	case stored == nil, r.definitionNamespace != "" && r.definitionNamespace != decode(stored).GetNamespace():
 		return nil, apierrors.NewNotFound(r.Resource, r.Name)
 	case r.Verb == "patch":
 		return s.patch(r, stored)

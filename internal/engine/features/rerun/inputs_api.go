@@ -68,7 +68,7 @@ func readInputs(ctx context.Context, p *pipelinerun.Pass, q *query) *runInputs {
 		name := "the definition of task " + t.Name
 		if remote := p.Definitions.Remote[t.Name]; remote.Spec != nil { // the version that the run will pin
 			in.add(name, remote.Spec)
-			in.addStepActions(ctx, name, remote.Spec)
+			in.addStepActions(ctx, name, remote.Spec, remote.ActionNamespace)
 		} else {
 			in.addDefinitions(ctx, name, &t, 0)
 		}
@@ -91,14 +91,16 @@ func (in *runInputs) addDefinitions(ctx context.Context, name string, t *crds.Pi
 	case runinfo.IsCustomTask(t), depth > check.MaxNesting:
 		return
 	case t.TaskSpec != nil:
-		in.addStepActions(ctx, name, &t.TaskSpec.TaskSpec)
+		in.addStepActions(ctx, name, &t.TaskSpec.TaskSpec, "")
 	case t.TaskRef != nil:
-		if task := loadInput(ctx, in, name, crds.KindTask, t.TaskRef.Name, t.TaskRef.ResolverRef, in.pass.GetTask); task != nil {
+		ref := resolution.Reference[crds.Task]{Name: t.TaskRef.Name, Remote: t.TaskRef.ResolverRef}
+		if task := loadInput(ctx, in, name, crds.KindTask, ref, in.pass.GetTask); task != nil {
 			in.add(name, []any{task.Spec, task.Generation})
-			in.addStepActions(ctx, name, &task.Spec)
+			in.addStepActions(ctx, name, &task.Spec, resolution.ActionNamespace(in.run, t.TaskRef.Resolver, task))
 		}
 	case t.PipelineRef != nil:
-		if pipeline := loadInput(ctx, in, name, crds.KindPipeline, t.PipelineRef.Name, t.PipelineRef.ResolverRef, in.pass.GetPipeline); pipeline != nil {
+		ref := resolution.Reference[crds.Pipeline]{Name: t.PipelineRef.Name, Remote: t.PipelineRef.ResolverRef}
+		if pipeline := loadInput(ctx, in, name, crds.KindPipeline, ref, in.pass.GetPipeline); pipeline != nil {
 			in.add(name, []any{pipeline.Spec, pipeline.Generation})
 			nested = &pipeline.Spec
 		}
@@ -110,12 +112,13 @@ func (in *runInputs) addDefinitions(ctx context.Context, name string, t *crds.Pi
 	}
 }
 
-func (in *runInputs) addStepActions(ctx context.Context, name string, spec *crds.TaskSpec) {
+func (in *runInputs) addStepActions(ctx context.Context, name string, spec *crds.TaskSpec, namespace string) {
 	for _, step := range spec.Steps {
 		if step.Ref == nil {
 			continue
 		}
-		if action := loadInput(ctx, in, name, crds.KindStepAction, step.Ref.Name, step.Ref.ResolverRef, stepActionFinder(in.pass)); action != nil {
+		ref := resolution.Reference[crds.StepAction]{Name: step.Ref.Name, Namespace: namespace, Remote: step.Ref.ResolverRef}
+		if action := loadInput(ctx, in, name, crds.KindStepAction, ref, stepActionFinder(in.pass)); action != nil {
 			in.add(name, []any{action.Spec, action.Generation})
 		}
 	}
@@ -136,8 +139,8 @@ func stepActionFinder(p *pipelinerun.Pass) resolution.Finder[crds.StepAction] {
 }
 
 // loadInput returns a definition, unless it was loaded before. If the definition is unavailable, it records why.
-func loadInput[T any](ctx context.Context, in *runInputs, input, kind, name string, remote crds.ResolverRef, find resolution.Finder[T]) *T {
-	id := fmt.Sprintf("%s %s %#v", kind, name, remote)
+func loadInput[T any](ctx context.Context, in *runInputs, input, kind string, ref resolution.Reference[T], find resolution.Finder[T]) *T {
+	id := fmt.Sprintf("%s %s/%s %#v", kind, ref.Namespace, ref.Name, ref.Remote)
 	if in.seen[id] || in.err != nil || in.problem != "" {
 		return nil
 	}
@@ -146,7 +149,7 @@ func loadInput[T any](ctx context.Context, in *runInputs, input, kind, name stri
 		in.problem = fmt.Sprintf("%s cannot be compared, because a variable selects its %s", input, kind)
 		return nil
 	}
-	definition, outcome, err := resolution.Load(ctx, in.scope, kind, resolution.Reference[T]{Name: name, Remote: remote}, find)
+	definition, outcome, err := resolution.Load(ctx, in.scope, kind, ref, find)
 	switch {
 	case err != nil:
 		in.err = err

@@ -44,6 +44,8 @@ type LocalTask struct {
 type Remote struct {
 	resolution.Outcome
 
+	ActionNamespace string // see [resolution.ActionNamespace]
+
 	Ref  crds.ResolverRef
 	Spec *crds.TaskSpec
 }

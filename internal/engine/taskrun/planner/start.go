@@ -70,6 +70,7 @@ func (pl *Planner) startRun(spec *crds.TaskSpec) Plan {
 	}
 	runStatus := withTaskAndTimeout(pl.Run, pl.Config, pl.Run.Status, spec)
 	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.Config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
+	runStatus.ResolvedTaskNamespace = taskspec.ActionNamespace(pl.Run, pl.Task)
 	runStatus.Annotations = runwarning.Add(runStatus.Annotations, taskspec.StaleReferences(pl.Run, pl.Task, pl.StepActions)...)
 	return withMetadataFirst(metadata, pl.createPod("the run has not begun", pl.startedStatus(runStatus)))
 }

@@ -77,6 +77,14 @@ func Reference(run *crds.TaskRun) resolution.Reference[crds.Task] {
 	return ref
 }
 
+// ActionNamespace is [resolution.ActionNamespace] for a run and the Task of its taskRef, which is nil for an embedded task.
+func ActionNamespace(run *crds.TaskRun, task *crds.Task) string {
+	if task == nil || run.Spec.TaskRef == nil {
+		return ""
+	}
+	return resolution.ActionNamespace(run, run.Spec.TaskRef.Resolver, task)
+}
+
 // resolverRef returns the run's resolver reference with param and context variables substituted.
 // The Task is not loaded yet, so its name and its param defaults are not available.
 func resolverRef(run *crds.TaskRun) crds.ResolverRef {
