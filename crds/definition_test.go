@@ -98,7 +98,6 @@ func TestSelectableFieldsAreScalars(t *testing.T) {
 
 func TestGroupAndVersionConstantsMatchCRDs(t *testing.T) {
 	others := map[string]string{
-		"tekton.dev_stepactions.yaml":                   Group + "/" + VersionStepActions,
 		"tekton.dev_customruns.yaml":                    APIVersionCustomRuns,
 		"resolution.tekton.dev_resolutionrequests.yaml": APIVersionResolution,
 		"tekton.dev_verificationpolicies.yaml":          Group + "/" + VersionVerificationPolicies,

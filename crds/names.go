@@ -9,7 +9,8 @@ const (
 	APIVersion = Group + "/" + Version
 )
 
-// VersionStepActions is the API version of StepActions.
+// VersionStepActions is the API version in which Millrace reads StepActions. They are stored as v1, which has the same fields,
+// but a Tekton before v1.20 does not serve that version during a migration.
 const VersionStepActions = "v1beta1"
 
 // These constants identify the API of CustomRuns.

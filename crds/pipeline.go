@@ -37,6 +37,8 @@ type PipelineSpec struct {
 	Workspaces []PipelineWorkspaceDeclaration `json:"workspaces,omitempty"`
 	// Results declares outputs built from task results.
 	Results []PipelineResult `json:"results,omitempty"`
+	// Artifacts declares inputs and outputs. It requires enable-artifacts.
+	Artifacts *PipelineArtifacts `json:"artifacts,omitempty"`
 }
 
 // PipelineWorkspaceDeclaration declares a workspace.
@@ -100,6 +102,8 @@ type PipelineTask struct {
 	Params Params `json:"params,omitempty"`
 	// Matrix runs the task once per parameter combination.
 	Matrix *Matrix `json:"matrix,omitempty"`
+	// Artifacts binds input artifacts. It requires enable-artifacts.
+	Artifacts *PipelineTaskArtifacts `json:"artifacts,omitempty"`
 	// Workspaces binds the pipeline's workspaces to the task's workspaces.
 	Workspaces []WorkspacePipelineTaskBinding `json:"workspaces,omitempty"`
 	// Timeout limits each attempt, such as 90s or 1h30m.

@@ -55,6 +55,8 @@ type PipelineRunSpec struct {
 	Workspaces []WorkspaceBinding `json:"workspaces,omitempty"`
 	// TaskRunSpecs overrides taskRunTemplate for individual tasks.
 	TaskRunSpecs []PipelineTaskRunSpec `json:"taskRunSpecs,omitempty"`
+	// Artifacts supplies the pipeline's input artifacts. It requires enable-artifacts.
+	Artifacts *Artifacts `json:"artifacts,omitempty"`
 	// ManagedBy names the run's controller (default tekton.dev/pipeline). It is immutable.
 	ManagedBy *string `json:"managedBy,omitempty"`
 }

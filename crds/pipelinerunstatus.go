@@ -31,6 +31,11 @@ type PipelineRunStatus struct {
 	ChildReferences []ChildStatusReference `json:"childReferences,omitempty"`
 	// Provenance records the pipeline's source and the feature flags.
 	Provenance *Provenance `json:"provenance,omitempty"`
+	// Artifacts is reserved for the pipeline's output artifacts.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:pruning:PreserveUnknownFields
+	// +kubebuilder:validation:Type=object
+	Artifacts *Artifacts `json:"artifacts,omitempty"`
 	// SpanContext identifies the run's trace.
 	SpanContext map[string]string `json:"spanContext,omitempty"`
 }

@@ -35,7 +35,9 @@ type Artifact struct {
 	Name string `json:"name,omitempty"`
 	// Values lists the artifact's locations.
 	Values []ArtifactValue `json:"values,omitempty"`
-	// BuildOutput marks the artifact as a primary product of the build.
+	// Subject marks the artifact as a primary product of the build.
+	Subject bool `json:"subject,omitempty"`
+	// BuildOutput is the name of subject before Tekton v1.20.
 	BuildOutput bool `json:"buildOutput,omitempty"`
 }
 
@@ -45,4 +47,22 @@ type ArtifactValue struct {
 	Digest map[string]string `json:"digest,omitempty"`
 	// URI locates the artifact.
 	URI string `json:"uri,omitempty"`
+	// Ref locates the content in a storage service.
+	Ref ArtifactStorageRef `json:"ref,omitzero"`
+	// Size is the content's size in bytes.
+	Size int64 `json:"size,omitempty"`
+	// Inline holds small content, in base64.
+	Inline string `json:"inline,omitempty"`
+}
+
+// ArtifactStorageRef locates an artifact's content.
+type ArtifactStorageRef struct {
+	// Backend is the kind of storage.
+	Backend string `json:"backend"`
+	// Location is the address in the storage.
+	Location string `json:"location"`
+	// Digest identifies the content.
+	Digest string `json:"digest"`
+	// ContentType is the content's format.
+	ContentType string `json:"contentType,omitempty"`
 }

@@ -69,6 +69,8 @@ type Step struct {
 	Params Params `json:"params,omitempty"`
 	// Results are written to $(step.results.NAME.path).
 	Results []StepResult `json:"results,omitempty"`
+	// Artifacts declares outputs. It requires enable-artifacts.
+	Artifacts *StepArtifacts `json:"artifacts,omitempty"`
 	// The step is skipped unless all of these expressions are true.
 	When WhenExpressions `json:"when,omitempty"`
 }

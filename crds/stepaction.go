@@ -40,6 +40,8 @@ type StepActionSpec struct {
 	Params ParamSpecs `json:"params,omitempty"`
 	// Results are written to $(step.results.NAME.path).
 	Results []StepResult `json:"results,omitempty"`
+	// Artifacts declares outputs. It requires enable-artifacts.
+	Artifacts *StepArtifacts `json:"artifacts,omitempty"`
 	// SecurityContext sets the user and privileges.
 	SecurityContext *corev1.SecurityContext `json:"securityContext,omitempty"`
 	// VolumeMounts lists the volumes to mount.

@@ -40,6 +40,8 @@ type TaskSpec struct {
 	Workspaces []WorkspaceDeclaration `json:"workspaces,omitempty"`
 	// Results are written to $(results.NAME.path).
 	Results []TaskResult `json:"results,omitempty"`
+	// Artifacts declares inputs and outputs. It requires enable-artifacts.
+	Artifacts *ArtifactDeclarations `json:"artifacts,omitempty"`
 }
 
 // TaskResult declares a task's output.

@@ -59,6 +59,142 @@ spec:
           spec:
             description: Spec defines what to run and its inputs.
             properties:
+              artifacts:
+                description: Artifacts supplies the pipeline's input artifacts. It
+                  requires enable-artifacts.
+                properties:
+                  inputs:
+                    description: Inputs lists the artifacts that the task consumed.
+                    items:
+                      description: Artifact is a named input or output of a step,
+                        with one or more locations.
+                      properties:
+                        buildOutput:
+                          description: BuildOutput is the name of subject before Tekton
+                            v1.20.
+                          type: boolean
+                        name:
+                          description: Name identifies the artifact.
+                          type: string
+                        subject:
+                          description: Subject marks the artifact as a primary product
+                            of the build.
+                          type: boolean
+                        values:
+                          description: Values lists the artifact's locations.
+                          items:
+                            description: ArtifactValue is one location of an artifact.
+                            properties:
+                              digest:
+                                additionalProperties:
+                                  type: string
+                                description: Digest maps algorithms to hashes.
+                                type: object
+                              inline:
+                                description: Inline holds small content, in base64.
+                                type: string
+                              ref:
+                                description: Ref locates the content in a storage
+                                  service.
+                                properties:
+                                  backend:
+                                    description: Backend is the kind of storage.
+                                    type: string
+                                  contentType:
+                                    description: ContentType is the content's format.
+                                    type: string
+                                  digest:
+                                    description: Digest identifies the content.
+                                    type: string
+                                  location:
+                                    description: Location is the address in the storage.
+                                    type: string
+                                required:
+                                - backend
+                                - digest
+                                - location
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              size:
+                                description: Size is the content's size in bytes.
+                                format: int64
+                                type: integer
+                              uri:
+                                description: URI locates the artifact.
+                                type: string
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                  outputs:
+                    description: Outputs lists the artifacts that the task produced.
+                    items:
+                      description: Artifact is a named input or output of a step,
+                        with one or more locations.
+                      properties:
+                        buildOutput:
+                          description: BuildOutput is the name of subject before Tekton
+                            v1.20.
+                          type: boolean
+                        name:
+                          description: Name identifies the artifact.
+                          type: string
+                        subject:
+                          description: Subject marks the artifact as a primary product
+                            of the build.
+                          type: boolean
+                        values:
+                          description: Values lists the artifact's locations.
+                          items:
+                            description: ArtifactValue is one location of an artifact.
+                            properties:
+                              digest:
+                                additionalProperties:
+                                  type: string
+                                description: Digest maps algorithms to hashes.
+                                type: object
+                              inline:
+                                description: Inline holds small content, in base64.
+                                type: string
+                              ref:
+                                description: Ref locates the content in a storage
+                                  service.
+                                properties:
+                                  backend:
+                                    description: Backend is the kind of storage.
+                                    type: string
+                                  contentType:
+                                    description: ContentType is the content's format.
+                                    type: string
+                                  digest:
+                                    description: Digest identifies the content.
+                                    type: string
+                                  location:
+                                    description: Location is the address in the storage.
+                                    type: string
+                                required:
+                                - backend
+                                - digest
+                                - location
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              size:
+                                description: Size is the content's size in bytes.
+                                format: int64
+                                type: integer
+                              uri:
+                                description: URI locates the artifact.
+                                type: string
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               managedBy:
                 description: ManagedBy names the run's controller (default tekton.dev/pipeline).
                   It is immutable.
@@ -131,6 +267,61 @@ spec:
                 description: PipelineSpec embeds the pipeline (see kubectl explain
                   pipeline.spec). It cannot be set with pipelineRef.
                 properties:
+                  artifacts:
+                    description: Artifacts declares inputs and outputs. It requires
+                      enable-artifacts.
+                    properties:
+                      inputs:
+                        description: Inputs lists what a run supplies.
+                        items:
+                          description: ArtifactDeclaration declares one artifact.
+                          properties:
+                            description:
+                              description: Description documents the artifact.
+                              type: string
+                            mediaType:
+                              description: MediaType is the artifact's format.
+                              type: string
+                            name:
+                              description: Name identifies the artifact.
+                              type: string
+                            subject:
+                              description: Subject marks a task's main output.
+                              type: boolean
+                            type:
+                              description: Type is content (default) or reference.
+                              type: string
+                            value:
+                              description: Value is $(steps.STEP.artifacts.NAME).
+                              type: string
+                          required:
+                          - name
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      outputs:
+                        description: Outputs lists what the pipeline produces.
+                        items:
+                          description: PipelineArtifactOutput declares a task's artifact
+                            as an output of the pipeline.
+                          properties:
+                            description:
+                              description: Description documents the output.
+                              type: string
+                            from:
+                              description: From is tasks.TASK.outputs.NAME or finally.TASK.outputs.NAME.
+                              type: string
+                            name:
+                              description: Name identifies the output.
+                              type: string
+                          required:
+                          - from
+                          - name
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   description:
                     description: Description documents the pipeline.
                     type: string
@@ -144,6 +335,31 @@ spec:
                       description: PipelineTask is one task of a pipeline. It sets
                         one of taskRef, taskSpec, pipelineRef and pipelineSpec.
                       properties:
+                        artifacts:
+                          description: Artifacts binds input artifacts. It requires
+                            enable-artifacts.
+                          properties:
+                            inputs:
+                              description: Inputs lists the bindings.
+                              items:
+                                description: ArtifactBinding names the source of a
+                                  task's input artifact.
+                                properties:
+                                  from:
+                                    description: From is artifacts.inputs.NAME, or
+                                      tasks.TASK.outputs.NAME, which waits for TASK.
+                                    type: string
+                                  name:
+                                    description: Name is the input's name in the task.
+                                    type: string
+                                required:
+                                - from
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         description:
                           description: Description documents the task.
                           type: string
@@ -334,6 +550,72 @@ spec:
                             apiVersion:
                               description: APIVersion is set only for a custom task.
                               type: string
+                            artifacts:
+                              description: Artifacts declares inputs and outputs.
+                                It requires enable-artifacts.
+                              properties:
+                                inputs:
+                                  description: Inputs lists what the task uses.
+                                  items:
+                                    description: ArtifactDeclaration declares one
+                                      artifact.
+                                    properties:
+                                      description:
+                                        description: Description documents the artifact.
+                                        type: string
+                                      mediaType:
+                                        description: MediaType is the artifact's format.
+                                        type: string
+                                      name:
+                                        description: Name identifies the artifact.
+                                        type: string
+                                      subject:
+                                        description: Subject marks a task's main output.
+                                        type: boolean
+                                      type:
+                                        description: Type is content (default) or
+                                          reference.
+                                        type: string
+                                      value:
+                                        description: Value is $(steps.STEP.artifacts.NAME).
+                                        type: string
+                                    required:
+                                    - name
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
+                                outputs:
+                                  description: Outputs lists what the task produces.
+                                  items:
+                                    description: ArtifactDeclaration declares one
+                                      artifact.
+                                    properties:
+                                      description:
+                                        description: Description documents the artifact.
+                                        type: string
+                                      mediaType:
+                                        description: MediaType is the artifact's format.
+                                        type: string
+                                      name:
+                                        description: Name identifies the artifact.
+                                        type: string
+                                      subject:
+                                        description: Subject marks a task's main output.
+                                        type: boolean
+                                      type:
+                                        description: Type is content (default) or
+                                          reference.
+                                        type: string
+                                      value:
+                                        description: Value is $(steps.STEP.artifacts.NAME).
+                                        type: string
+                                    required:
+                                    - name
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             description:
                               description: Description documents the task.
                               type: string
@@ -1611,6 +1893,45 @@ spec:
                                     items:
                                       type: string
                                     type: array
+                                  artifacts:
+                                    description: Artifacts declares outputs. It requires
+                                      enable-artifacts.
+                                    properties:
+                                      outputs:
+                                        description: Outputs lists what the step produces.
+                                        items:
+                                          description: ArtifactDeclaration declares
+                                            one artifact.
+                                          properties:
+                                            description:
+                                              description: Description documents the
+                                                artifact.
+                                              type: string
+                                            mediaType:
+                                              description: MediaType is the artifact's
+                                                format.
+                                              type: string
+                                            name:
+                                              description: Name identifies the artifact.
+                                              type: string
+                                            subject:
+                                              description: Subject marks a task's
+                                                main output.
+                                              type: boolean
+                                            type:
+                                              description: Type is content (default)
+                                                or reference.
+                                              type: string
+                                            value:
+                                              description: Value is $(steps.STEP.artifacts.NAME).
+                                              type: string
+                                          required:
+                                          - name
+                                          type: object
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        type: array
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   command:
                                     description: Command replaces the image's entrypoint.
                                       It cannot be set with script.
@@ -3201,6 +3522,31 @@ spec:
                       description: PipelineTask is one task of a pipeline. It sets
                         one of taskRef, taskSpec, pipelineRef and pipelineSpec.
                       properties:
+                        artifacts:
+                          description: Artifacts binds input artifacts. It requires
+                            enable-artifacts.
+                          properties:
+                            inputs:
+                              description: Inputs lists the bindings.
+                              items:
+                                description: ArtifactBinding names the source of a
+                                  task's input artifact.
+                                properties:
+                                  from:
+                                    description: From is artifacts.inputs.NAME, or
+                                      tasks.TASK.outputs.NAME, which waits for TASK.
+                                    type: string
+                                  name:
+                                    description: Name is the input's name in the task.
+                                    type: string
+                                required:
+                                - from
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         description:
                           description: Description documents the task.
                           type: string
@@ -3391,6 +3737,72 @@ spec:
                             apiVersion:
                               description: APIVersion is set only for a custom task.
                               type: string
+                            artifacts:
+                              description: Artifacts declares inputs and outputs.
+                                It requires enable-artifacts.
+                              properties:
+                                inputs:
+                                  description: Inputs lists what the task uses.
+                                  items:
+                                    description: ArtifactDeclaration declares one
+                                      artifact.
+                                    properties:
+                                      description:
+                                        description: Description documents the artifact.
+                                        type: string
+                                      mediaType:
+                                        description: MediaType is the artifact's format.
+                                        type: string
+                                      name:
+                                        description: Name identifies the artifact.
+                                        type: string
+                                      subject:
+                                        description: Subject marks a task's main output.
+                                        type: boolean
+                                      type:
+                                        description: Type is content (default) or
+                                          reference.
+                                        type: string
+                                      value:
+                                        description: Value is $(steps.STEP.artifacts.NAME).
+                                        type: string
+                                    required:
+                                    - name
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
+                                outputs:
+                                  description: Outputs lists what the task produces.
+                                  items:
+                                    description: ArtifactDeclaration declares one
+                                      artifact.
+                                    properties:
+                                      description:
+                                        description: Description documents the artifact.
+                                        type: string
+                                      mediaType:
+                                        description: MediaType is the artifact's format.
+                                        type: string
+                                      name:
+                                        description: Name identifies the artifact.
+                                        type: string
+                                      subject:
+                                        description: Subject marks a task's main output.
+                                        type: boolean
+                                      type:
+                                        description: Type is content (default) or
+                                          reference.
+                                        type: string
+                                      value:
+                                        description: Value is $(steps.STEP.artifacts.NAME).
+                                        type: string
+                                    required:
+                                    - name
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
                             description:
                               description: Description documents the task.
                               type: string
@@ -4668,6 +5080,45 @@ spec:
                                     items:
                                       type: string
                                     type: array
+                                  artifacts:
+                                    description: Artifacts declares outputs. It requires
+                                      enable-artifacts.
+                                    properties:
+                                      outputs:
+                                        description: Outputs lists what the step produces.
+                                        items:
+                                          description: ArtifactDeclaration declares
+                                            one artifact.
+                                          properties:
+                                            description:
+                                              description: Description documents the
+                                                artifact.
+                                              type: string
+                                            mediaType:
+                                              description: MediaType is the artifact's
+                                                format.
+                                              type: string
+                                            name:
+                                              description: Name identifies the artifact.
+                                              type: string
+                                            subject:
+                                              description: Subject marks a task's
+                                                main output.
+                                              type: boolean
+                                            type:
+                                              description: Type is content (default)
+                                                or reference.
+                                              type: string
+                                            value:
+                                              description: Value is $(steps.STEP.artifacts.NAME).
+                                              type: string
+                                          required:
+                                          - name
+                                          type: object
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        type: array
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
                                   command:
                                     description: Command replaces the image's entrypoint.
                                       It cannot be set with script.
@@ -6215,11 +6666,8 @@ spec:
                           items:
                             properties:
                               name:
-                                description: This names a resource claim of the pod.
                                 type: string
                               request:
-                                description: 'This selects one request of the claim
-                                  (default: all).'
                                 type: string
                             required:
                             - name
@@ -6277,7 +6725,6 @@ spec:
                               description: This selects nodes for the pod.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: Matching nodes are preferred.
                                   items:
                                     properties:
                                       preference:
@@ -6328,7 +6775,6 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: Only matching nodes are used.
                                   properties:
                                     nodeSelectorTerms:
                                       items:
@@ -6380,7 +6826,6 @@ spec:
                               description: This places the pod near other pods.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: The pod runs near these pods if possible.
                                   items:
                                     properties:
                                       podAffinityTerm:
@@ -6463,7 +6908,6 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: The pod must run near these pods.
                                   items:
                                     properties:
                                       labelSelector:
@@ -6541,7 +6985,6 @@ spec:
                               description: This keeps the pod away from other pods.
                               properties:
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: The pod avoids these pods if possible.
                                   items:
                                     properties:
                                       podAffinityTerm:
@@ -6624,7 +7067,6 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: The pod must avoid these pods.
                                   items:
                                     properties:
                                       labelSelector:
@@ -6744,14 +7186,10 @@ spec:
                           items:
                             properties:
                               name:
-                                description: This names the variable.
                                 type: string
                               value:
-                                description: The value may use earlier variables as
-                                  $(NAME).
                                 type: string
                               valueFrom:
-                                description: This selects a source for the value.
                                 properties:
                                   configMapKeyRef:
                                     properties:
@@ -6831,12 +7269,10 @@ spec:
                           items:
                             properties:
                               hostnames:
-                                description: These names resolve to ip.
                                 items:
                                   type: string
                                 type: array
                               ip:
-                                description: The hostnames resolve to this address.
                                 type: string
                             required:
                             - ip
@@ -6855,7 +7291,6 @@ spec:
                           items:
                             properties:
                               name:
-                                description: This names the object.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
@@ -6881,12 +7316,8 @@ spec:
                               description: This sets the AppArmor profile.
                               properties:
                                 localhostProfile:
-                                  description: This names the node's profile for type
-                                    Localhost.
                                   type: string
                                 type:
-                                  description: The type is Localhost, RuntimeDefault
-                                    or Unconfined.
                                   type: string
                               required:
                               - type
@@ -6917,16 +7348,12 @@ spec:
                               description: This sets the SELinux labels.
                               properties:
                                 level:
-                                  description: This is the SELinux level.
                                   type: string
                                 role:
-                                  description: This is the SELinux role.
                                   type: string
                                 type:
-                                  description: This is the SELinux type.
                                   type: string
                                 user:
-                                  description: This is the SELinux user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -6934,12 +7361,8 @@ spec:
                               description: This sets the seccomp profile.
                               properties:
                                 localhostProfile:
-                                  description: This names the node's profile for type
-                                    Localhost.
                                   type: string
                                 oci:
-                                  description: This names a profile in a registry,
-                                    for the type OCI.
                                   properties:
                                     baseProfile:
                                       properties:
@@ -6963,8 +7386,6 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 type:
-                                  description: The type is Localhost, OCI, RuntimeDefault
-                                    or Unconfined.
                                   type: string
                               required:
                               - type
@@ -6998,17 +7419,12 @@ spec:
                               description: These apply only on Windows.
                               properties:
                                 gmsaCredentialSpec:
-                                  description: This embeds the GMSA credential spec.
                                   type: string
                                 gmsaCredentialSpecName:
-                                  description: This names the GMSA credential spec.
                                   type: string
                                 hostProcess:
-                                  description: If true, the container runs as a host
-                                    process.
                                   type: boolean
                                 runAsUserName:
-                                  description: Processes run as this user.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -7019,24 +7435,15 @@ spec:
                           items:
                             properties:
                               effect:
-                                description: The effect is NoSchedule, PreferNoSchedule
-                                  or NoExecute. Empty matches all.
                                 type: string
                               key:
-                                description: This is the taint's key. Empty matches
-                                  all.
                                 type: string
                               operator:
-                                description: The operator is Equal (default), Exists,
-                                  Lt or Gt.
                                 type: string
                               tolerationSeconds:
-                                description: 'The pod stays on a tainted node this
-                                  long (default: forever).'
                                 format: int64
                                 type: integer
                               value:
-                                description: The taint's value is compared with this.
                                 type: string
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
@@ -7047,7 +7454,6 @@ spec:
                           items:
                             properties:
                               labelSelector:
-                                description: This selects the pods to consider.
                                 properties:
                                   matchExpressions:
                                     items:
@@ -7073,33 +7479,22 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               matchLabelKeys:
-                                description: Pods count only if they share this pod's
-                                  values for these labels.
                                 items:
                                   type: string
                                 type: array
                               maxSkew:
-                                description: Pod counts may differ by this much between
-                                  domains.
                                 format: int32
                                 type: integer
                               minDomains:
-                                description: At least this many domains are required.
                                 format: int32
                                 type: integer
                               nodeAffinityPolicy:
-                                description: Honor counts only nodes that match nodeAffinity.
-                                  Ignore counts all.
                                 type: string
                               nodeTaintsPolicy:
-                                description: Honor skips nodes with untolerated taints.
-                                  Ignore counts all.
                                 type: string
                               topologyKey:
-                                description: Each value of this node label is a domain.
                                 type: string
                               whenUnsatisfiable:
-                                description: The action is DoNotSchedule or ScheduleAnyway.
                                 type: string
                             required:
                             - maxSkew
@@ -7113,7 +7508,6 @@ spec:
                           items:
                             properties:
                               awsElasticBlockStore:
-                                description: This mounts an AWS EBS disk.
                                 properties:
                                   fsType:
                                     type: string
@@ -7129,7 +7523,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureDisk:
-                                description: This mounts an Azure disk.
                                 properties:
                                   cachingMode:
                                     type: string
@@ -7149,7 +7542,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               azureFile:
-                                description: This mounts an Azure share.
                                 properties:
                                   readOnly:
                                     type: boolean
@@ -7163,7 +7555,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cephfs:
-                                description: This mounts CephFS.
                                 properties:
                                   monitors:
                                     items:
@@ -7188,7 +7579,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               cinder:
-                                description: This mounts a Cinder volume.
                                 properties:
                                   fsType:
                                     type: string
@@ -7207,7 +7597,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7241,7 +7630,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               csi:
-                                description: This mounts an ephemeral CSI volume.
                                 properties:
                                   driver:
                                     type: string
@@ -7264,7 +7652,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: This mounts pod fields as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7317,7 +7704,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               emptyDir:
-                                description: This directory is deleted with the pod.
                                 properties:
                                   medium:
                                     type: string
@@ -7333,8 +7719,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               ephemeral:
-                                description: This PVC is created and deleted with
-                                  the pod.
                                 properties:
                                   volumeClaimTemplate:
                                     properties:
@@ -7460,7 +7844,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               fc:
-                                description: This mounts a Fibre Channel unit.
                                 properties:
                                   fsType:
                                     type: string
@@ -7480,7 +7863,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flexVolume:
-                                description: FlexVolume drivers are deprecated.
                                 properties:
                                   driver:
                                     type: string
@@ -7503,7 +7885,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               flocker:
-                                description: Flocker volumes are deprecated.
                                 properties:
                                   datasetName:
                                     type: string
@@ -7512,7 +7893,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gcePersistentDisk:
-                                description: This mounts a Google Cloud disk.
                                 properties:
                                   fsType:
                                     type: string
@@ -7528,7 +7908,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               gitRepo:
-                                description: This clones a repository (deprecated).
                                 properties:
                                   directory:
                                     type: string
@@ -7541,7 +7920,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               glusterfs:
-                                description: Gluster volumes are deprecated.
                                 properties:
                                   endpoints:
                                     type: string
@@ -7555,7 +7933,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               hostPath:
-                                description: This mounts a path of the node.
                                 properties:
                                   path:
                                     type: string
@@ -7566,7 +7943,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               image:
-                                description: This mounts an image's files.
                                 properties:
                                   pullPolicy:
                                     type: string
@@ -7575,7 +7951,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               iscsi:
-                                description: This mounts an iSCSI unit.
                                 properties:
                                   chapAuthDiscovery:
                                     type: boolean
@@ -7612,10 +7987,8 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               name:
-                                description: Mounts use this name.
                                 type: string
                               nfs:
-                                description: This mounts an NFS export.
                                 properties:
                                   path:
                                     type: string
@@ -7629,7 +8002,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               persistentVolumeClaim:
-                                description: This mounts an existing PVC.
                                 properties:
                                   claimName:
                                     type: string
@@ -7640,7 +8012,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               photonPersistentDisk:
-                                description: Photon disks are deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7651,7 +8022,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               portworxVolume:
-                                description: This mounts a Portworx volume.
                                 properties:
                                   fsType:
                                     type: string
@@ -7664,7 +8034,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               projected:
-                                description: This combines sources in one directory.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7866,7 +8235,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               quobyte:
-                                description: Quobyte volumes are deprecated.
                                 properties:
                                   group:
                                     type: string
@@ -7886,7 +8254,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               rbd:
-                                description: This mounts a Ceph RBD image.
                                 properties:
                                   fsType:
                                     type: string
@@ -7916,7 +8283,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               scaleIO:
-                                description: ScaleIO volumes are deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -7949,7 +8315,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: This mounts a Secret's keys as files.
                                 properties:
                                   defaultMode:
                                     format: int32
@@ -7983,7 +8348,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               storageos:
-                                description: StorageOS volumes are deprecated.
                                 properties:
                                   fsType:
                                     type: string
@@ -8004,7 +8368,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               vsphereVolume:
-                                description: This mounts a vSphere disk.
                                 properties:
                                   fsType:
                                     type: string
@@ -8038,7 +8401,6 @@ spec:
                             description: ComputeResources sets requests and limits.
                             properties:
                               claims:
-                                description: The container uses these resource claims.
                                 items:
                                   properties:
                                     name:
@@ -8057,7 +8419,6 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: Limits cap resource usage.
                                 type: object
                               requests:
                                 additionalProperties:
@@ -8066,7 +8427,6 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: Requests reserve resources.
                                 type: object
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
@@ -8088,7 +8448,6 @@ spec:
                             description: ComputeResources sets requests and limits.
                             properties:
                               claims:
-                                description: The container uses these resource claims.
                                 items:
                                   properties:
                                     name:
@@ -8107,7 +8466,6 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: Limits cap resource usage.
                                 type: object
                               requests:
                                 additionalProperties:
@@ -8116,7 +8474,6 @@ spec:
                                   - type: string
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
-                                description: Requests reserve resources.
                                 type: object
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
@@ -8204,7 +8561,6 @@ spec:
                                 description: Only matching nodes are used.
                                 properties:
                                   nodeSelectorTerms:
-                                    description: A node must match one of these terms.
                                     items:
                                       properties:
                                         matchExpressions:
@@ -8590,10 +8946,8 @@ spec:
                             items:
                               properties:
                                 name:
-                                  description: This names the option.
                                   type: string
                                 value:
-                                  description: This sets the value.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -8628,7 +8982,6 @@ spec:
                               description: This selects a source for the value.
                               properties:
                                 configMapKeyRef:
-                                  description: This selects a ConfigMap key.
                                   properties:
                                     key:
                                       type: string
@@ -8641,7 +8994,6 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 fieldRef:
-                                  description: This selects a pod field.
                                   properties:
                                     apiVersion:
                                       type: string
@@ -8652,7 +9004,6 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 fileKeyRef:
-                                  description: This selects a key of a file in a volume.
                                   properties:
                                     key:
                                       type: string
@@ -8669,8 +9020,6 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 resourceFieldRef:
-                                  description: This selects a container's request
-                                    or limit.
                                   properties:
                                     containerName:
                                       type: string
@@ -8687,7 +9036,6 @@ spec:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 secretKeyRef:
-                                  description: This selects a Secret key.
                                   properties:
                                     key:
                                       type: string
@@ -8822,8 +9170,6 @@ spec:
                                   the type OCI.
                                 properties:
                                   baseProfile:
-                                    description: The runtime permits only what this
-                                      profile permits too.
                                     properties:
                                       localhostProfile:
                                         type: string
@@ -8838,8 +9184,6 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   ref:
-                                    description: This is the profile's reference,
-                                      with a digest.
                                     minLength: 1
                                     type: string
                                 required:
@@ -8869,10 +9213,8 @@ spec:
                             items:
                               properties:
                                 name:
-                                  description: This names the parameter.
                                   type: string
                                 value:
-                                  description: This sets the value.
                                   type: string
                               required:
                               - name
@@ -8936,7 +9278,6 @@ spec:
                               description: This selects the pods to consider.
                               properties:
                                 matchExpressions:
-                                  description: Labels must meet all of these requirements.
                                   items:
                                     properties:
                                       key:
@@ -8956,7 +9297,6 @@ spec:
                                 matchLabels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels must have these values.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -9004,18 +9344,13 @@ spec:
                               description: This mounts an AWS EBS disk.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 partition:
-                                  description: This selects a partition instead of
-                                    the whole disk.
                                   format: int32
                                   type: integer
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 volumeID:
-                                  description: This ID identifies the volume.
                                   type: string
                               required:
                               - volumeID
@@ -9025,22 +9360,16 @@ spec:
                               description: This mounts an Azure disk.
                               properties:
                                 cachingMode:
-                                  description: The mode is None, ReadOnly or ReadWrite.
                                   type: string
                                 diskName:
-                                  description: This names the disk.
                                   type: string
                                 diskURI:
-                                  description: This URI locates the disk.
                                   type: string
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 kind:
-                                  description: The kind is Shared, Dedicated or Managed.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - diskName
@@ -9051,13 +9380,10 @@ spec:
                               description: This mounts an Azure share.
                               properties:
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretName:
-                                  description: This Secret holds the account and key.
                                   type: string
                                 shareName:
-                                  description: This names the share.
                                   type: string
                               required:
                               - secretName
@@ -9068,29 +9394,22 @@ spec:
                               description: This mounts CephFS.
                               properties:
                                 monitors:
-                                  description: This lists the Ceph monitor addresses.
                                   items:
                                     type: string
                                   type: array
                                 path:
-                                  description: This directory is mounted (default
-                                    /).
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretFile:
-                                  description: This file on the node holds the key.
                                   type: string
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 user:
-                                  description: This is the Ceph user (default admin).
                                   type: string
                               required:
                               - monitors
@@ -9100,20 +9419,16 @@ spec:
                               description: This mounts a Cinder volume.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 volumeID:
-                                  description: This ID identifies the volume.
                                   type: string
                               required:
                               - volumeID
@@ -9123,17 +9438,12 @@ spec:
                               description: This mounts a ConfigMap's keys as files.
                               properties:
                                 defaultMode:
-                                  description: Files get these permissions by default
-                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 items:
-                                  description: Items map keys to files. If unset,
-                                    all keys are mounted.
                                   items:
                                     properties:
                                       key:
@@ -9153,10 +9463,8 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 name:
-                                  description: This names the object.
                                   type: string
                                 optional:
-                                  description: If true, the source may be missing.
                                   type: boolean
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -9164,26 +9472,20 @@ spec:
                               description: This mounts an ephemeral CSI volume.
                               properties:
                                 driver:
-                                  description: This names the driver.
                                   type: string
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 nodePublishSecretRef:
-                                  description: The driver uses this Secret to mount
-                                    the volume.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 volumeAttributes:
                                   additionalProperties:
                                     type: string
-                                  description: These are passed to the driver.
                                   type: object
                               required:
                               - driver
@@ -9193,16 +9495,12 @@ spec:
                               description: This mounts pod fields as files.
                               properties:
                                 defaultMode:
-                                  description: Files get these permissions by default
-                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 items:
-                                  description: Items map pod fields to files.
                                   items:
                                     properties:
                                       fieldRef:
@@ -9250,18 +9548,14 @@ spec:
                               description: This directory is deleted with the pod.
                               properties:
                                 medium:
-                                  description: Set this to Memory to use RAM instead
-                                    of the node's disk.
                                   type: string
                                 mode:
-                                  description: This sets the directory's permissions.
                                   format: int32
                                   type: integer
                                 sizeLimit:
                                   anyOf:
                                   - type: integer
                                   - type: string
-                                  description: This limits the volume's size.
                                   pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                   x-kubernetes-int-or-string: true
                               type: object
@@ -9271,7 +9565,6 @@ spec:
                                 pod.
                               properties:
                                 volumeClaimTemplate:
-                                  description: This defines the PVC to create.
                                   properties:
                                     metadata:
                                       properties:
@@ -9398,23 +9691,17 @@ spec:
                               description: This mounts a Fibre Channel unit.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 lun:
-                                  description: This is the logical unit number.
                                   format: int32
                                   type: integer
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 targetWWNs:
-                                  description: These WWNs identify the targets.
                                   items:
                                     type: string
                                   type: array
                                 wwids:
-                                  description: These IDs identify the volume instead
-                                    of targetWWNs and lun.
                                   items:
                                     type: string
                                   type: array
@@ -9424,21 +9711,16 @@ spec:
                               description: FlexVolume drivers are deprecated.
                               properties:
                                 driver:
-                                  description: This names the driver.
                                   type: string
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 options:
                                   additionalProperties:
                                     type: string
-                                  description: These are passed to the driver.
                                   type: object
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
@@ -9452,10 +9734,8 @@ spec:
                               description: Flocker volumes are deprecated.
                               properties:
                                 datasetName:
-                                  description: This names the dataset.
                                   type: string
                                 datasetUUID:
-                                  description: This ID identifies the dataset.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -9463,18 +9743,13 @@ spec:
                               description: This mounts a Google Cloud disk.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 partition:
-                                  description: This selects a partition instead of
-                                    the whole disk.
                                   format: int32
                                   type: integer
                                 pdName:
-                                  description: This names the disk.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - pdName
@@ -9484,14 +9759,10 @@ spec:
                               description: This clones a repository (deprecated).
                               properties:
                                 directory:
-                                  description: The repository is cloned into this
-                                    directory.
                                   type: string
                                 repository:
-                                  description: This URL locates the repository.
                                   type: string
                                 revision:
-                                  description: This commit is checked out.
                                   type: string
                               required:
                               - repository
@@ -9501,13 +9772,10 @@ spec:
                               description: Gluster volumes are deprecated.
                               properties:
                                 endpoints:
-                                  description: This Endpoints object lists the servers.
                                   type: string
                                 path:
-                                  description: This names the volume.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - endpoints
@@ -9518,12 +9786,8 @@ spec:
                               description: This mounts a path of the node.
                               properties:
                                 path:
-                                  description: This is a file or directory on the
-                                    node.
                                   type: string
                                 type:
-                                  description: This sets the kind of file to require
-                                    or create. If unset, nothing is checked.
                                   type: string
                               required:
                               - path
@@ -9533,11 +9797,8 @@ spec:
                               description: This mounts an image's files.
                               properties:
                                 pullPolicy:
-                                  description: The policy is Always, IfNotPresent
-                                    or Never.
                                   type: string
                                 reference:
-                                  description: This names the image.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -9545,44 +9806,33 @@ spec:
                               description: This mounts an iSCSI unit.
                               properties:
                                 chapAuthDiscovery:
-                                  description: If true, discovery uses CHAP.
                                   type: boolean
                                 chapAuthSession:
-                                  description: If true, the session uses CHAP.
                                   type: boolean
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 initiatorName:
-                                  description: This names the initiator.
                                   type: string
                                 iqn:
-                                  description: This IQN identifies the target.
                                   type: string
                                 iscsiInterface:
-                                  description: This names the iSCSI interface.
                                   type: string
                                 lun:
-                                  description: This is the logical unit number.
                                   format: int32
                                   type: integer
                                 portals:
-                                  description: These are additional target addresses.
                                   items:
                                     type: string
                                   type: array
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 targetPortal:
-                                  description: This is the target's address.
                                   type: string
                               required:
                               - iqn
@@ -9596,13 +9846,10 @@ spec:
                               description: This mounts an NFS export.
                               properties:
                                 path:
-                                  description: The server exports this directory.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 server:
-                                  description: This is the server's name or address.
                                   type: string
                               required:
                               - path
@@ -9613,10 +9860,8 @@ spec:
                               description: This mounts an existing PVC.
                               properties:
                                 claimName:
-                                  description: This names the PVC.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                               required:
                               - claimName
@@ -9626,10 +9871,8 @@ spec:
                               description: Photon disks are deprecated.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 pdID:
-                                  description: This ID identifies the disk.
                                   type: string
                               required:
                               - pdID
@@ -9639,13 +9882,10 @@ spec:
                               description: This mounts a Portworx volume.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 volumeID:
-                                  description: This ID identifies the volume.
                                   type: string
                               required:
                               - volumeID
@@ -9655,16 +9895,12 @@ spec:
                               description: This combines sources in one directory.
                               properties:
                                 defaultMode:
-                                  description: Files get these permissions by default
-                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 sources:
-                                  description: These sources are combined.
                                   items:
                                     properties:
                                       clusterTrustBundle:
@@ -9861,22 +10097,16 @@ spec:
                               description: Quobyte volumes are deprecated.
                               properties:
                                 group:
-                                  description: Access is mapped to this group.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 registry:
-                                  description: This lists the registry addresses.
                                   type: string
                                 tenant:
-                                  description: This tenant owns the volume.
                                   type: string
                                 user:
-                                  description: Access is mapped to this user.
                                   type: string
                                 volume:
-                                  description: This names the volume.
                                   type: string
                               required:
                               - registry
@@ -9887,34 +10117,26 @@ spec:
                               description: This mounts a Ceph RBD image.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 image:
-                                  description: This names the RBD image.
                                   type: string
                                 keyring:
-                                  description: This file on the node holds the key.
                                   type: string
                                 monitors:
-                                  description: This lists the Ceph monitor addresses.
                                   items:
                                     type: string
                                   type: array
                                 pool:
-                                  description: This names the pool (default rbd).
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 user:
-                                  description: This is the Ceph user (default admin).
                                   type: string
                               required:
                               - image
@@ -9925,39 +10147,28 @@ spec:
                               description: ScaleIO volumes are deprecated.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 gateway:
-                                  description: This is the gateway's address.
                                   type: string
                                 protectionDomain:
-                                  description: This names the protection domain.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 sslEnabled:
-                                  description: If true, the gateway connection uses
-                                    TLS.
                                   type: boolean
                                 storageMode:
-                                  description: The mode is ThickProvisioned or ThinProvisioned.
                                   type: string
                                 storagePool:
-                                  description: This names the pool.
                                   type: string
                                 system:
-                                  description: This names the storage system.
                                   type: string
                                 volumeName:
-                                  description: This names the volume.
                                   type: string
                               required:
                               - gateway
@@ -9969,17 +10180,12 @@ spec:
                               description: This mounts a Secret's keys as files.
                               properties:
                                 defaultMode:
-                                  description: Files get these permissions by default
-                                    (0644 if unset).
                                   format: int32
                                   type: integer
                                 defaultUser:
-                                  description: This UID owns the files by default.
                                   format: int64
                                   type: integer
                                 items:
-                                  description: Items map keys to files. If unset,
-                                    all keys are mounted.
                                   items:
                                     properties:
                                       key:
@@ -9999,10 +10205,8 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   type: array
                                 optional:
-                                  description: If true, the source may be missing.
                                   type: boolean
                                 secretName:
-                                  description: This names the Secret.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -10010,23 +10214,18 @@ spec:
                               description: StorageOS volumes are deprecated.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 readOnly:
-                                  description: If true, the mount is read-only.
                                   type: boolean
                                 secretRef:
-                                  description: This Secret holds the credentials.
                                   properties:
                                     name:
                                       type: string
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                                 volumeName:
-                                  description: This names the volume.
                                   type: string
                                 volumeNamespace:
-                                  description: This is the volume's namespace.
                                   type: string
                               required:
                               - volumeName
@@ -10036,16 +10235,12 @@ spec:
                               description: This mounts a vSphere disk.
                               properties:
                                 fsType:
-                                  description: This is the file system, such as ext4.
                                   type: string
                                 storagePolicyID:
-                                  description: This ID identifies the storage policy.
                                   type: string
                                 storagePolicyName:
-                                  description: This names the storage policy.
                                   type: string
                                 volumePath:
-                                  description: This path locates the disk.
                                   type: string
                               required:
                               - volumePath
@@ -10127,17 +10322,13 @@ spec:
                           items:
                             properties:
                               key:
-                                description: This selects the key.
                                 type: string
                               mode:
-                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -10237,8 +10428,6 @@ spec:
                           items:
                             properties:
                               clusterTrustBundle:
-                                description: This mounts trusted certificates as a
-                                  file.
                                 properties:
                                   labelSelector:
                                     properties:
@@ -10281,7 +10470,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               configMap:
-                                description: This mounts a ConfigMap's keys as files.
                                 properties:
                                   items:
                                     items:
@@ -10309,7 +10497,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               downwardAPI:
-                                description: This mounts pod fields as files.
                                 properties:
                                   items:
                                     items:
@@ -10356,8 +10543,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               podCertificate:
-                                description: This mounts an automatically renewed
-                                  key and certificate.
                                 properties:
                                   certificateChainPath:
                                     type: string
@@ -10385,7 +10570,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               secret:
-                                description: This mounts a Secret's keys as files.
                                 properties:
                                   items:
                                     items:
@@ -10413,8 +10597,6 @@ spec:
                                 type: object
                                 x-kubernetes-preserve-unknown-fields: true
                               serviceAccountToken:
-                                description: This mounts a ServiceAccount token as
-                                  a file.
                                 properties:
                                   audience:
                                     type: string
@@ -10453,17 +10635,13 @@ spec:
                           items:
                             properties:
                               key:
-                                description: This selects the key.
                                 type: string
                               mode:
-                                description: This overrides defaultMode for the file.
                                 format: int32
                                 type: integer
                               path:
-                                description: The value is written to this file.
                                 type: string
                               user:
-                                description: This UID owns the file, overriding defaultUser.
                                 format: int64
                                 type: integer
                             required:
@@ -10538,13 +10716,10 @@ spec:
                               description: This snapshot or PVC populates the volume.
                               properties:
                                 apiGroup:
-                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: This names the object.
                                   type: string
                               required:
                               - kind
@@ -10555,16 +10730,12 @@ spec:
                               description: This object populates the volume.
                               properties:
                                 apiGroup:
-                                  description: This is the object's API group.
                                   type: string
                                 kind:
-                                  description: This is the object's kind.
                                   type: string
                                 name:
-                                  description: This names the object.
                                   type: string
                                 namespace:
-                                  description: This is the object's namespace.
                                   type: string
                               required:
                               - kind
@@ -10581,7 +10752,6 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: Limits cap the volume's size.
                                   type: object
                                 requests:
                                   additionalProperties:
@@ -10590,8 +10760,6 @@ spec:
                                     - type: string
                                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                                     x-kubernetes-int-or-string: true
-                                  description: The storage request sets the volume's
-                                    size.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -10599,7 +10767,6 @@ spec:
                               description: This selects eligible volumes by label.
                               properties:
                                 matchExpressions:
-                                  description: Labels must meet all of these requirements.
                                   items:
                                     properties:
                                       key:
@@ -10619,7 +10786,6 @@ spec:
                                 matchLabels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels must have these values.
                                   type: object
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -10699,7 +10865,6 @@ spec:
                               description: This reports the volume's health.
                               properties:
                                 healthConditions:
-                                  description: Conditions describe the volume's health.
                                   items:
                                     properties:
                                       message:
@@ -10724,7 +10889,6 @@ spec:
                                   maxItems: 16
                                   type: array
                                 lastTransitionTime:
-                                  description: The health last changed at this time.
                                   format: date-time
                                   type: string
                               type: object
@@ -10733,10 +10897,8 @@ spec:
                               description: This reports a class change's progress.
                               properties:
                                 status:
-                                  description: This reports the modification's progress.
                                   type: string
                                 targetVolumeAttributesClassName:
-                                  description: The volume is changing to this class.
                                   type: string
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -10787,6 +10949,10 @@ spec:
                   type: string
                 description: Annotations holds extra status data for tools.
                 type: object
+              artifacts:
+                description: Artifacts is reserved for the pipeline's output artifacts.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               childReferences:
                 description: ChildReferences lists the child runs, which are in this
                   namespace.
@@ -11025,6 +11191,20 @@ spec:
             type: object
           spec:
             properties:
+              artifacts:
+                properties:
+                  inputs:
+                    items:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                  outputs:
+                    items:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               managedBy:
                 type: string
               params:
@@ -11049,6 +11229,9 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               pipelineSpec:
                 properties:
+                  artifacts:
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   description:
                     type: string
                   displayName:
@@ -11116,6 +11299,9 @@ spec:
           status:
             properties:
               annotations:
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              artifacts:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               childReferences:

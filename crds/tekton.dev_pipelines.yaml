@@ -43,6 +43,60 @@ spec:
           spec:
             description: Spec defines the pipeline's inputs, tasks and results.
             properties:
+              artifacts:
+                description: Artifacts declares inputs and outputs. It requires enable-artifacts.
+                properties:
+                  inputs:
+                    description: Inputs lists what a run supplies.
+                    items:
+                      description: ArtifactDeclaration declares one artifact.
+                      properties:
+                        description:
+                          description: Description documents the artifact.
+                          type: string
+                        mediaType:
+                          description: MediaType is the artifact's format.
+                          type: string
+                        name:
+                          description: Name identifies the artifact.
+                          type: string
+                        subject:
+                          description: Subject marks a task's main output.
+                          type: boolean
+                        type:
+                          description: Type is content (default) or reference.
+                          type: string
+                        value:
+                          description: Value is $(steps.STEP.artifacts.NAME).
+                          type: string
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                  outputs:
+                    description: Outputs lists what the pipeline produces.
+                    items:
+                      description: PipelineArtifactOutput declares a task's artifact
+                        as an output of the pipeline.
+                      properties:
+                        description:
+                          description: Description documents the output.
+                          type: string
+                        from:
+                          description: From is tasks.TASK.outputs.NAME or finally.TASK.outputs.NAME.
+                          type: string
+                        name:
+                          description: Name identifies the output.
+                          type: string
+                      required:
+                      - from
+                      - name
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               description:
                 description: Description documents the pipeline.
                 type: string
@@ -56,6 +110,30 @@ spec:
                   description: PipelineTask is one task of a pipeline. It sets one
                     of taskRef, taskSpec, pipelineRef and pipelineSpec.
                   properties:
+                    artifacts:
+                      description: Artifacts binds input artifacts. It requires enable-artifacts.
+                      properties:
+                        inputs:
+                          description: Inputs lists the bindings.
+                          items:
+                            description: ArtifactBinding names the source of a task's
+                              input artifact.
+                            properties:
+                              from:
+                                description: From is artifacts.inputs.NAME, or tasks.TASK.outputs.NAME,
+                                  which waits for TASK.
+                                type: string
+                              name:
+                                description: Name is the input's name in the task.
+                                type: string
+                            required:
+                            - from
+                            - name
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     description:
                       description: Description documents the task.
                       type: string
@@ -246,6 +324,68 @@ spec:
                         apiVersion:
                           description: APIVersion is set only for a custom task.
                           type: string
+                        artifacts:
+                          description: Artifacts declares inputs and outputs. It requires
+                            enable-artifacts.
+                          properties:
+                            inputs:
+                              description: Inputs lists what the task uses.
+                              items:
+                                description: ArtifactDeclaration declares one artifact.
+                                properties:
+                                  description:
+                                    description: Description documents the artifact.
+                                    type: string
+                                  mediaType:
+                                    description: MediaType is the artifact's format.
+                                    type: string
+                                  name:
+                                    description: Name identifies the artifact.
+                                    type: string
+                                  subject:
+                                    description: Subject marks a task's main output.
+                                    type: boolean
+                                  type:
+                                    description: Type is content (default) or reference.
+                                    type: string
+                                  value:
+                                    description: Value is $(steps.STEP.artifacts.NAME).
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                            outputs:
+                              description: Outputs lists what the task produces.
+                              items:
+                                description: ArtifactDeclaration declares one artifact.
+                                properties:
+                                  description:
+                                    description: Description documents the artifact.
+                                    type: string
+                                  mediaType:
+                                    description: MediaType is the artifact's format.
+                                    type: string
+                                  name:
+                                    description: Name identifies the artifact.
+                                    type: string
+                                  subject:
+                                    description: Subject marks a task's main output.
+                                    type: boolean
+                                  type:
+                                    description: Type is content (default) or reference.
+                                    type: string
+                                  value:
+                                    description: Value is $(steps.STEP.artifacts.NAME).
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         description:
                           description: Description documents the task.
                           type: string
@@ -1894,6 +2034,44 @@ spec:
                                 items:
                                   type: string
                                 type: array
+                              artifacts:
+                                description: Artifacts declares outputs. It requires
+                                  enable-artifacts.
+                                properties:
+                                  outputs:
+                                    description: Outputs lists what the step produces.
+                                    items:
+                                      description: ArtifactDeclaration declares one
+                                        artifact.
+                                      properties:
+                                        description:
+                                          description: Description documents the artifact.
+                                          type: string
+                                        mediaType:
+                                          description: MediaType is the artifact's
+                                            format.
+                                          type: string
+                                        name:
+                                          description: Name identifies the artifact.
+                                          type: string
+                                        subject:
+                                          description: Subject marks a task's main
+                                            output.
+                                          type: boolean
+                                        type:
+                                          description: Type is content (default) or
+                                            reference.
+                                          type: string
+                                        value:
+                                          description: Value is $(steps.STEP.artifacts.NAME).
+                                          type: string
+                                      required:
+                                      - name
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    type: array
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               command:
                                 description: Command replaces the image's entrypoint.
                                   It cannot be set with script.
@@ -3985,6 +4163,30 @@ spec:
                   description: PipelineTask is one task of a pipeline. It sets one
                     of taskRef, taskSpec, pipelineRef and pipelineSpec.
                   properties:
+                    artifacts:
+                      description: Artifacts binds input artifacts. It requires enable-artifacts.
+                      properties:
+                        inputs:
+                          description: Inputs lists the bindings.
+                          items:
+                            description: ArtifactBinding names the source of a task's
+                              input artifact.
+                            properties:
+                              from:
+                                description: From is artifacts.inputs.NAME, or tasks.TASK.outputs.NAME,
+                                  which waits for TASK.
+                                type: string
+                              name:
+                                description: Name is the input's name in the task.
+                                type: string
+                            required:
+                            - from
+                            - name
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     description:
                       description: Description documents the task.
                       type: string
@@ -4175,6 +4377,68 @@ spec:
                         apiVersion:
                           description: APIVersion is set only for a custom task.
                           type: string
+                        artifacts:
+                          description: Artifacts declares inputs and outputs. It requires
+                            enable-artifacts.
+                          properties:
+                            inputs:
+                              description: Inputs lists what the task uses.
+                              items:
+                                description: ArtifactDeclaration declares one artifact.
+                                properties:
+                                  description:
+                                    description: Description documents the artifact.
+                                    type: string
+                                  mediaType:
+                                    description: MediaType is the artifact's format.
+                                    type: string
+                                  name:
+                                    description: Name identifies the artifact.
+                                    type: string
+                                  subject:
+                                    description: Subject marks a task's main output.
+                                    type: boolean
+                                  type:
+                                    description: Type is content (default) or reference.
+                                    type: string
+                                  value:
+                                    description: Value is $(steps.STEP.artifacts.NAME).
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                            outputs:
+                              description: Outputs lists what the task produces.
+                              items:
+                                description: ArtifactDeclaration declares one artifact.
+                                properties:
+                                  description:
+                                    description: Description documents the artifact.
+                                    type: string
+                                  mediaType:
+                                    description: MediaType is the artifact's format.
+                                    type: string
+                                  name:
+                                    description: Name identifies the artifact.
+                                    type: string
+                                  subject:
+                                    description: Subject marks a task's main output.
+                                    type: boolean
+                                  type:
+                                    description: Type is content (default) or reference.
+                                    type: string
+                                  value:
+                                    description: Value is $(steps.STEP.artifacts.NAME).
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         description:
                           description: Description documents the task.
                           type: string
@@ -5823,6 +6087,44 @@ spec:
                                 items:
                                   type: string
                                 type: array
+                              artifacts:
+                                description: Artifacts declares outputs. It requires
+                                  enable-artifacts.
+                                properties:
+                                  outputs:
+                                    description: Outputs lists what the step produces.
+                                    items:
+                                      description: ArtifactDeclaration declares one
+                                        artifact.
+                                      properties:
+                                        description:
+                                          description: Description documents the artifact.
+                                          type: string
+                                        mediaType:
+                                          description: MediaType is the artifact's
+                                            format.
+                                          type: string
+                                        name:
+                                          description: Name identifies the artifact.
+                                          type: string
+                                        subject:
+                                          description: Subject marks a task's main
+                                            output.
+                                          type: boolean
+                                        type:
+                                          description: Type is content (default) or
+                                            reference.
+                                          type: string
+                                        value:
+                                          description: Value is $(steps.STEP.artifacts.NAME).
+                                          type: string
+                                      required:
+                                      - name
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    type: array
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
                               command:
                                 description: Command replaces the image's entrypoint.
                                   It cannot be set with script.
@@ -7878,6 +8180,40 @@ spec:
             type: object
           spec:
             properties:
+              artifacts:
+                properties:
+                  inputs:
+                    items:
+                      properties:
+                        description:
+                          type: string
+                        mediaType:
+                          type: string
+                        name:
+                          type: string
+                        subject:
+                          type: boolean
+                        type:
+                          type: string
+                        value:
+                          type: string
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                  outputs:
+                    items:
+                      properties:
+                        description:
+                          type: string
+                        from:
+                          type: string
+                        name:
+                          type: string
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               description:
                 type: string
               displayName:
@@ -7885,6 +8221,15 @@ spec:
               finally:
                 items:
                   properties:
+                    artifacts:
+                      properties:
+                        inputs:
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     description:
                       type: string
                     displayName:
@@ -7957,6 +8302,9 @@ spec:
                       properties:
                         apiVersion:
                           type: string
+                        artifacts:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         description:
                           type: string
                         displayName:
@@ -8058,6 +8406,15 @@ spec:
               tasks:
                 items:
                   properties:
+                    artifacts:
+                      properties:
+                        inputs:
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     description:
                       type: string
                     displayName:
@@ -8130,6 +8487,9 @@ spec:
                       properties:
                         apiVersion:
                           type: string
+                        artifacts:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         description:
                           type: string
                         displayName:

@@ -2550,6 +2550,68 @@ spec:
                 description: TaskSpec embeds the task to run. It cannot be set with
                   taskRef.
                 properties:
+                  artifacts:
+                    description: Artifacts declares inputs and outputs. It requires
+                      enable-artifacts.
+                    properties:
+                      inputs:
+                        description: Inputs lists what the task uses.
+                        items:
+                          description: ArtifactDeclaration declares one artifact.
+                          properties:
+                            description:
+                              description: Description documents the artifact.
+                              type: string
+                            mediaType:
+                              description: MediaType is the artifact's format.
+                              type: string
+                            name:
+                              description: Name identifies the artifact.
+                              type: string
+                            subject:
+                              description: Subject marks a task's main output.
+                              type: boolean
+                            type:
+                              description: Type is content (default) or reference.
+                              type: string
+                            value:
+                              description: Value is $(steps.STEP.artifacts.NAME).
+                              type: string
+                          required:
+                          - name
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      outputs:
+                        description: Outputs lists what the task produces.
+                        items:
+                          description: ArtifactDeclaration declares one artifact.
+                          properties:
+                            description:
+                              description: Description documents the artifact.
+                              type: string
+                            mediaType:
+                              description: MediaType is the artifact's format.
+                              type: string
+                            name:
+                              description: Name identifies the artifact.
+                              type: string
+                            subject:
+                              description: Subject marks a task's main output.
+                              type: boolean
+                            type:
+                              description: Type is content (default) or reference.
+                              type: string
+                            value:
+                              description: Value is $(steps.STEP.artifacts.NAME).
+                              type: string
+                          required:
+                          - name
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   description:
                     description: Description documents the task.
                     type: string
@@ -4128,6 +4190,39 @@ spec:
                           items:
                             type: string
                           type: array
+                        artifacts:
+                          description: Artifacts declares outputs. It requires enable-artifacts.
+                          properties:
+                            outputs:
+                              description: Outputs lists what the step produces.
+                              items:
+                                description: ArtifactDeclaration declares one artifact.
+                                properties:
+                                  description:
+                                    description: Description documents the artifact.
+                                    type: string
+                                  mediaType:
+                                    description: MediaType is the artifact's format.
+                                    type: string
+                                  name:
+                                    description: Name identifies the artifact.
+                                    type: string
+                                  subject:
+                                    description: Subject marks a task's main output.
+                                    type: boolean
+                                  type:
+                                    description: Type is content (default) or reference.
+                                    type: string
+                                  value:
+                                    description: Value is $(steps.STEP.artifacts.NAME).
+                                    type: string
+                                required:
+                                - name
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              type: array
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         command:
                           description: Command replaces the image's entrypoint. It
                             cannot be set with script.
@@ -6787,12 +6882,16 @@ spec:
                         with one or more locations.
                       properties:
                         buildOutput:
-                          description: BuildOutput marks the artifact as a primary
-                            product of the build.
+                          description: BuildOutput is the name of subject before Tekton
+                            v1.20.
                           type: boolean
                         name:
                           description: Name identifies the artifact.
                           type: string
+                        subject:
+                          description: Subject marks the artifact as a primary product
+                            of the build.
+                          type: boolean
                         values:
                           description: Values lists the artifact's locations.
                           items:
@@ -6803,6 +6902,34 @@ spec:
                                   type: string
                                 description: Digest maps algorithms to hashes.
                                 type: object
+                              inline:
+                                description: Inline holds small content, in base64.
+                                type: string
+                              ref:
+                                description: Ref locates the content in a storage
+                                  service.
+                                properties:
+                                  backend:
+                                    description: Backend is the kind of storage.
+                                    type: string
+                                  contentType:
+                                    description: ContentType is the content's format.
+                                    type: string
+                                  digest:
+                                    description: Digest identifies the content.
+                                    type: string
+                                  location:
+                                    description: Location is the address in the storage.
+                                    type: string
+                                required:
+                                - backend
+                                - digest
+                                - location
+                                type: object
+                              size:
+                                description: Size is the content's size in bytes.
+                                format: int64
+                                type: integer
                               uri:
                                 description: URI locates the artifact.
                                 type: string
@@ -6817,12 +6944,16 @@ spec:
                         with one or more locations.
                       properties:
                         buildOutput:
-                          description: BuildOutput marks the artifact as a primary
-                            product of the build.
+                          description: BuildOutput is the name of subject before Tekton
+                            v1.20.
                           type: boolean
                         name:
                           description: Name identifies the artifact.
                           type: string
+                        subject:
+                          description: Subject marks the artifact as a primary product
+                            of the build.
+                          type: boolean
                         values:
                           description: Values lists the artifact's locations.
                           items:
@@ -6833,6 +6964,34 @@ spec:
                                   type: string
                                 description: Digest maps algorithms to hashes.
                                 type: object
+                              inline:
+                                description: Inline holds small content, in base64.
+                                type: string
+                              ref:
+                                description: Ref locates the content in a storage
+                                  service.
+                                properties:
+                                  backend:
+                                    description: Backend is the kind of storage.
+                                    type: string
+                                  contentType:
+                                    description: ContentType is the content's format.
+                                    type: string
+                                  digest:
+                                    description: Digest identifies the content.
+                                    type: string
+                                  location:
+                                    description: Location is the address in the storage.
+                                    type: string
+                                required:
+                                - backend
+                                - digest
+                                - location
+                                type: object
+                              size:
+                                description: Size is the content's size in bytes.
+                                format: int64
+                                type: integer
                               uri:
                                 description: URI locates the artifact.
                                 type: string
@@ -6912,6 +7071,10 @@ spec:
                         type: string
                     type: object
                 type: object
+              resolvedTaskNamespace:
+                description: ResolvedTaskNamespace is the namespace of the Task and
+                  its StepActions, if that is not the run's.
+                type: string
               results:
                 description: Results lists the values that the task produced.
                 items:
@@ -7030,12 +7193,16 @@ spec:
                           with one or more locations.
                         properties:
                           buildOutput:
-                            description: BuildOutput marks the artifact as a primary
-                              product of the build.
+                            description: BuildOutput is the name of subject before
+                              Tekton v1.20.
                             type: boolean
                           name:
                             description: Name identifies the artifact.
                             type: string
+                          subject:
+                            description: Subject marks the artifact as a primary product
+                              of the build.
+                            type: boolean
                           values:
                             description: Values lists the artifact's locations.
                             items:
@@ -7046,6 +7213,35 @@ spec:
                                     type: string
                                   description: Digest maps algorithms to hashes.
                                   type: object
+                                inline:
+                                  description: Inline holds small content, in base64.
+                                  type: string
+                                ref:
+                                  description: Ref locates the content in a storage
+                                    service.
+                                  properties:
+                                    backend:
+                                      description: Backend is the kind of storage.
+                                      type: string
+                                    contentType:
+                                      description: ContentType is the content's format.
+                                      type: string
+                                    digest:
+                                      description: Digest identifies the content.
+                                      type: string
+                                    location:
+                                      description: Location is the address in the
+                                        storage.
+                                      type: string
+                                  required:
+                                  - backend
+                                  - digest
+                                  - location
+                                  type: object
+                                size:
+                                  description: Size is the content's size in bytes.
+                                  format: int64
+                                  type: integer
                                 uri:
                                   description: URI locates the artifact.
                                   type: string
@@ -7063,12 +7259,16 @@ spec:
                           with one or more locations.
                         properties:
                           buildOutput:
-                            description: BuildOutput marks the artifact as a primary
-                              product of the build.
+                            description: BuildOutput is the name of subject before
+                              Tekton v1.20.
                             type: boolean
                           name:
                             description: Name identifies the artifact.
                             type: string
+                          subject:
+                            description: Subject marks the artifact as a primary product
+                              of the build.
+                            type: boolean
                           values:
                             description: Values lists the artifact's locations.
                             items:
@@ -7079,6 +7279,35 @@ spec:
                                     type: string
                                   description: Digest maps algorithms to hashes.
                                   type: object
+                                inline:
+                                  description: Inline holds small content, in base64.
+                                  type: string
+                                ref:
+                                  description: Ref locates the content in a storage
+                                    service.
+                                  properties:
+                                    backend:
+                                      description: Backend is the kind of storage.
+                                      type: string
+                                    contentType:
+                                      description: ContentType is the content's format.
+                                      type: string
+                                    digest:
+                                      description: Digest identifies the content.
+                                      type: string
+                                    location:
+                                      description: Location is the address in the
+                                        storage.
+                                      type: string
+                                  required:
+                                  - backend
+                                  - digest
+                                  - location
+                                  type: object
+                                size:
+                                  description: Size is the content's size in bytes.
+                                  format: int64
+                                  type: integer
                                 uri:
                                   description: URI locates the artifact.
                                   type: string
@@ -7682,6 +7911,20 @@ spec:
                 x-kubernetes-preserve-unknown-fields: true
               taskSpec:
                 properties:
+                  artifacts:
+                    properties:
+                      inputs:
+                        items:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      outputs:
+                        items:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
                   description:
                     type: string
                   displayName:
@@ -7904,6 +8147,9 @@ spec:
                           items:
                             type: string
                           type: array
+                        artifacts:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         command:
                           items:
                             type: string
@@ -8232,6 +8478,8 @@ spec:
               provenance:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
+              resolvedTaskNamespace:
+                type: string
               results:
                 items:
                   type: object

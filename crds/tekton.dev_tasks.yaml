@@ -43,6 +43,67 @@ spec:
           spec:
             description: Spec defines the task's inputs, steps and results.
             properties:
+              artifacts:
+                description: Artifacts declares inputs and outputs. It requires enable-artifacts.
+                properties:
+                  inputs:
+                    description: Inputs lists what the task uses.
+                    items:
+                      description: ArtifactDeclaration declares one artifact.
+                      properties:
+                        description:
+                          description: Description documents the artifact.
+                          type: string
+                        mediaType:
+                          description: MediaType is the artifact's format.
+                          type: string
+                        name:
+                          description: Name identifies the artifact.
+                          type: string
+                        subject:
+                          description: Subject marks a task's main output.
+                          type: boolean
+                        type:
+                          description: Type is content (default) or reference.
+                          type: string
+                        value:
+                          description: Value is $(steps.STEP.artifacts.NAME).
+                          type: string
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                  outputs:
+                    description: Outputs lists what the task produces.
+                    items:
+                      description: ArtifactDeclaration declares one artifact.
+                      properties:
+                        description:
+                          description: Description documents the artifact.
+                          type: string
+                        mediaType:
+                          description: MediaType is the artifact's format.
+                          type: string
+                        name:
+                          description: Name identifies the artifact.
+                          type: string
+                        subject:
+                          description: Subject marks a task's main output.
+                          type: boolean
+                        type:
+                          description: Type is content (default) or reference.
+                          type: string
+                        value:
+                          description: Value is $(steps.STEP.artifacts.NAME).
+                          type: string
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               description:
                 description: Description documents the task.
                 type: string
@@ -1590,6 +1651,39 @@ spec:
                       items:
                         type: string
                       type: array
+                    artifacts:
+                      description: Artifacts declares outputs. It requires enable-artifacts.
+                      properties:
+                        outputs:
+                          description: Outputs lists what the step produces.
+                          items:
+                            description: ArtifactDeclaration declares one artifact.
+                            properties:
+                              description:
+                                description: Description documents the artifact.
+                                type: string
+                              mediaType:
+                                description: MediaType is the artifact's format.
+                                type: string
+                              name:
+                                description: Name identifies the artifact.
+                                type: string
+                              subject:
+                                description: Subject marks a task's main output.
+                                type: boolean
+                              type:
+                                description: Type is content (default) or reference.
+                                type: string
+                              value:
+                                description: Value is $(steps.STEP.artifacts.NAME).
+                                type: string
+                            required:
+                            - name
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     command:
                       description: Command replaces the image's entrypoint. It cannot
                         be set with script.
@@ -3446,6 +3540,46 @@ spec:
             type: object
           spec:
             properties:
+              artifacts:
+                properties:
+                  inputs:
+                    items:
+                      properties:
+                        description:
+                          type: string
+                        mediaType:
+                          type: string
+                        name:
+                          type: string
+                        subject:
+                          type: boolean
+                        type:
+                          type: string
+                        value:
+                          type: string
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                  outputs:
+                    items:
+                      properties:
+                        description:
+                          type: string
+                        mediaType:
+                          type: string
+                        name:
+                          type: string
+                        subject:
+                          type: boolean
+                        type:
+                          type: string
+                        value:
+                          type: string
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    type: array
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               description:
                 type: string
               displayName:
@@ -3881,6 +4015,15 @@ spec:
                       items:
                         type: string
                       type: array
+                    artifacts:
+                      properties:
+                        outputs:
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          type: array
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     command:
                       items:
                         type: string

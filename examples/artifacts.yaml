@@ -17,7 +17,7 @@ spec:
             {
               "outputs": [{
                 "name": "image",
-                "buildOutput": true,
+                "subject": true,
                 "values": [{"uri": "registry.example.com/app", "digest": {"sha256": "df85b9e3"}}]
               }]
             }

@@ -1,5 +1,5 @@
 # A reusable step with a param and a result. The next step and the task's result use its value.
-apiVersion: tekton.dev/v1beta1
+apiVersion: tekton.dev/v1
 kind: StepAction
 metadata:
   name: measure

@@ -86,6 +86,11 @@ spec:
     - name: report
       taskRef:
         name: report
+      artifacts:
+        inputs: [{name: image, from: tasks.build.outputs.image}]
+    artifacts:
+      inputs: [{name: source}]
+      outputs: [{name: image, description: The image., from: tasks.build.outputs.image}]
     results:
     - name: digest
       type: string
@@ -129,7 +134,11 @@ spec:
         cpu: "2"
     timeout: 5m0s
   managedBy: tekton.dev/pipeline
+  artifacts:
+    inputs: [{name: source, values: [{uri: example.com/source}]}]
 status:
+  artifacts:
+    outputs: [{name: image}]
   observedGeneration: 3
   annotations:
     a: b

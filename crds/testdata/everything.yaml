@@ -61,6 +61,10 @@ spec:
         algorithm:
           type: string
       value: $(steps.build.results.digest)
+    artifacts:
+      inputs: [{name: source}]
+      outputs:
+      - {name: image, description: The image., type: reference, mediaType: text/plain, subject: true, value: $(steps.build.artifacts.image)}
     stepTemplate:
       image: busybox
       command: [sh]
@@ -129,6 +133,8 @@ spec:
         path: out.log
       stderrConfig:
         path: err.log
+      artifacts:
+        outputs: [{name: image}]
       results:
       - name: digest
         type: object
@@ -296,6 +302,7 @@ spec:
   managedBy: tekton.dev/pipeline
 status:
   observedGeneration: 3
+  resolvedTaskNamespace: library
   annotations:
     a: b
   conditions:
@@ -337,8 +344,12 @@ status:
     outputs:
     - name: image
       buildOutput: true
+      subject: true
       values:
       - uri: pkg:oci/image
+        ref: {backend: oci, location: example.com/image, digest: "sha256:1234", contentType: text/plain}
+        size: 1
+        inline: eA==
   - name: later
     container: step-later
     waiting:

@@ -44,7 +44,7 @@ func TestArtifactsBreakpointsAndHermeticModeWork(t *testing.T) {
 
 	s.untilPipelineRun("artifacts", "Succeeded")
 	const image, source = `[{"digest":{"sha256":"1"},"uri":"pkg:a"}]`, `[{"uri":"$(context.taskRun.name)"}]`
-	const outputs = `[{"buildOutput":true,"name":"image","values":` + image + `}]`
+	const outputs = `[{"buildOutput":true,"name":"image","subject":true,"values":` + image + `}]`
 	s.wantField("taskrun/artifacts-build", ".status.steps[0].outputs", outputs)
 	s.wantField("taskrun/artifacts-build", ".status.artifacts", `{"inputs":[{"name":"source","values":`+source+`}],"outputs":`+outputs+`}`)
 	s.wantField("taskrun/artifacts-build", ".status.results[0].value", image+" "+image)

@@ -16,10 +16,12 @@ func setVersions(definition *apiextensionsv1.CustomResourceDefinition) {
 	case "VerificationPolicy":
 		stored.Name = "v1alpha1"
 	case "StepAction":
-		stored.Name = "v1beta1"
-		alpha := *stored.DeepCopy()
-		alpha.Name, alpha.Storage = "v1alpha1", false
-		spec.Versions = append(spec.Versions, alpha)
+		// All versions have the same fields, so the API server converts them without a webhook.
+		for _, name := range []string{"v1beta1", "v1alpha1"} {
+			older := *stored.DeepCopy()
+			older.Name, older.Storage = name, false
+			spec.Versions = append(spec.Versions, older)
+		}
 	case "ResolutionRequest":
 		spec.Group, stored.Name = "resolution.tekton.dev", "v1beta1" // the API that Tekton's resolvers watch
 		definition.Name = spec.Names.Plural + "." + spec.Group

@@ -3,6 +3,7 @@ package fields
 import (
 	"maps"
 	"reflect"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -24,6 +25,10 @@ func adjustFieldsForV1Beta1(typeName string, members map[string]jsonField) {
 		for _, name := range names {
 			members[name] = jsonField{goType: reflect.TypeFor[any](), portableForm: portableForm}
 		}
+	}
+	if m, ok := members["artifacts"]; ok && !slices.Contains([]string{"StepActionSpec", "TaskRunStatus", "PipelineRunStatus"}, typeName) {
+		m.portableForm = "Tekton has this field only in v1: change apiVersion to tekton.dev/v1"
+		members["artifacts"] = m
 	}
 	const noResources = "Tekton rejects PipelineResources: use workspaces and params"
 	switch typeName {

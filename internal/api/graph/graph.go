@@ -35,7 +35,7 @@ type Node struct {
 // A Fault is a dependency error that makes a pipeline impossible to run.
 type Fault struct {
 	Kind   Kind
-	Place  Place // the part of the task that has the reference; unused for Cycle and runAfter
+	Place  Place // the part of the task that has the reference; unused for Cycle, runAfter and artifact bindings
 	Final  bool  // the error is in a finally task
 	At     *field.Path
 	Value  string // the invalid value
@@ -136,6 +136,14 @@ func (l *graphBuilder) addTaskDependencies(i int, fldPath *field.Path) {
 		if f, ok := l.addDependency(i, name); !ok {
 			f.At, f.Value = fldPath.Child("runAfter").Index(j), name
 			l.addError(f)
+		}
+	}
+	for j, binding := range t.ArtifactBindings() {
+		if producer, fromTask := binding.Producer(); fromTask && !t.Final {
+			if f, ok := l.addDependency(i, producer); !ok {
+				f.At, f.Value = fldPath.Child("artifacts", "inputs").Index(j).Child("from"), binding.From
+				l.addError(f)
+			}
 		}
 	}
 	TextsWithTaskReferences(t.PipelineTask, fldPath, func(text Text) {

@@ -40,7 +40,7 @@ func (t Text) ChecksIndexEarly(inFinally bool) bool {
 }
 
 // Texts calls found for each string of a task that may contain variables, in a stable order. It
-// skips an embedded task's params, results and description, which are never substituted.
+// skips an embedded task's params, results, artifacts and description, which are never substituted.
 func Texts(t *crds.PipelineTask, fldPath *field.Path, found func(Text)) {
 	textWalker{onText: found, embeddedFilter: "$("}.visitTask(t, fldPath)
 }
@@ -149,7 +149,7 @@ func (w textWalker) visitWhen(when crds.WhenExpressions, task *field.Path) {
 // visitEmbeddedTask visits an embedded task as JSON, because any string in it can have variables.
 func (w textWalker) visitEmbeddedTask(spec *crds.EmbeddedTask, task *field.Path) {
 	stripped := *spec
-	stripped.Description, stripped.Params, stripped.Results = "", nil, nil
+	stripped.Description, stripped.Params, stripped.Results, stripped.Artifacts = "", nil, nil, nil
 	if !jsontree.MayContain(&stripped, w.embeddedFilter) {
 		return
 	}

@@ -114,6 +114,8 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 			fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
 	case ref.Kind == reference.Output && !t.Artifacts:
 		t.reportInvalidRef(text.Place == graph.Params, text, ref, artifactsDisabledMessage)
+	case ref.Kind == reference.Output && artifactFieldPattern.MatchString(ref.Name):
+		t.warnf(text.At, "$(%s) stays unexpanded, as in Tekton: use the artifact without .uri or .digest, which gives its values as JSON", ref.Name)
 	case source == nil || ref.Kind == reference.State: // graph.Draw reports unknown tasks, and the cases above cover invalid status references
 	case (ref.Kind == reference.MatrixLength || ref.Kind == reference.ResultLength) && source.Matrix == nil:
 		t.reportInvalidRef(false, text, ref, fmt.Sprintf("task %q has no matrix: remove the reference", ref.Task))

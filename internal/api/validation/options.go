@@ -8,7 +8,7 @@ type Options struct {
 	Alpha bool
 	// Stable rejects beta fields (enable-api-fields: stable).
 	Stable bool
-	// Artifacts allows artifact variables (enable-artifacts).
+	// Artifacts allows artifact variables and declarations (enable-artifacts).
 	Artifacts bool
 	// DisableInlineSpec lists the kinds that may not embed a spec: taskrun, pipelinerun, pipeline.
 	DisableInlineSpec []string

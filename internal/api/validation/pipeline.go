@@ -14,6 +14,7 @@ func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 	r := &validationReport{Options: o}
 	r.validateMetadata(&pipeline.ObjectMeta)
 	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
+	r.warnAboutArtifactStorage(pipeline.Annotations)
 	r.warnAboutCacheTasks(pipeline.Annotations, &pipeline.Spec)
 	r.validateMatrixLimits(pipeline.Annotations, &pipeline.Spec)
 	r.warnPipelineWithoutRetries(pipeline.Annotations, &pipeline.Spec)
@@ -38,6 +39,7 @@ func (r *validationReport) validatePipelineSpec(spec *crds.PipelineSpec, fldPath
 	r.validateGraph(spec, fldPath)
 	r.validatePipelineWorkspaces(spec.Workspaces, fldPath.Child("workspaces"))
 	r.validatePipelineResults(spec, fldPath.Child("results"))
+	r.validatePipelineArtifacts(spec, fldPath)
 }
 
 func (r *validationReport) validatePipelineTasks(spec *crds.PipelineSpec, fldPath *field.Path) {

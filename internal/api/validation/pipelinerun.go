@@ -39,6 +39,7 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	spec, fldPath := &run.Spec, field.NewPath("spec")
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindPipelineRun, run.Annotations, nil)
+	r.warnAboutArtifactStorage(run.Annotations)
 	if spec.PipelineSpec != nil {
 		r.warnAboutCacheTasks(run.Annotations, spec.PipelineSpec)
 		r.validateMatrixLimits(run.Annotations, spec.PipelineSpec)
@@ -53,6 +54,7 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 		r.rejectResultRefs(param, fldPath.Child("params").Index(i).Child("value"))
 	}
 	r.validatePipelineRunStatus(run, fldPath.Child("status"))
+	r.validateRunArtifacts(spec.Artifacts, fldPath.Child("artifacts"))
 	r.validateTimeouts(spec, fldPath)
 	r.validateTaskRunSpecs(spec, fldPath.Child("taskRunSpecs"))
 	r.validatePodTemplate(spec.TaskRunTemplate.PodTemplate, fldPath.Child("taskRunTemplate", "podTemplate"))

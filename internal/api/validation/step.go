@@ -92,7 +92,7 @@ func (r *validationReport) validateStepWithRef(step *crds.Step, fldPath *field.P
 	}{
 		{"image", step.Image != ""}, {"command", len(step.Command) > 0}, {"args", len(step.Args) > 0},
 		{"script", step.Script != ""}, {"workingDir", step.WorkingDir != ""}, {"env", step.Env != nil},
-		{"volumeMounts", len(step.VolumeMounts) > 0}, {"results", len(step.Results) > 0},
+		{"volumeMounts", len(step.VolumeMounts) > 0}, {"results", len(step.Results) > 0}, {"artifacts", step.Artifacts != nil},
 	} {
 		if candidate.isSet {
 			r.addForbiddenf(fldPath.Child(candidate.field), "this field cannot be combined with ref: set it in the StepAction, or remove ref")
@@ -106,6 +106,7 @@ func (r *validationReport) validateCommonStepFields(spec *crds.TaskSpec, step *c
 	r.validateMounts(step.VolumeMounts, fldPath.Child("volumeMounts"))
 	r.validateWorkspaceUsages(step.Workspaces, workspaces, step.Script != "", fldPath.Child("workspaces"))
 	r.validateStepResults(step.Results, fldPath.Child("results"))
+	r.validateStepArtifacts(step.Artifacts, fldPath.Child("artifacts"))
 	r.validateWhen(step.When, fldPath.Child("when"))
 	r.validateResourceRequests(spec, step, fldPath.Child("computeResources", "requests"))
 }

@@ -33,6 +33,7 @@ func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warni
 	r.validateParamSpecs(params, fldPath.Child("params"))
 	r.requireObjectProperties(spec.Params, fldPath.Child("params"))
 	r.validateStepResults(spec.Results, fldPath.Child("results"))
+	r.validateStepArtifacts(spec.Artifacts, fldPath.Child("artifacts"))
 	r.validateActionMounts(spec, fldPath.Child("volumeMounts"))
 	r.validateActionVariables(spec, fldPath)
 	return r.errorsAndWarnings()

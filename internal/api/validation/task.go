@@ -69,6 +69,7 @@ func (r *validationReport) validateTaskSpec(spec *crds.TaskSpec, fldPath *field.
 	r.validateWorkspaceDeclarations(spec, fldPath.Child("workspaces"))
 	r.validateParamSpecs(spec.Params, fldPath.Child("params"))
 	r.validateTaskResults(spec, fldPath.Child("results"))
+	r.validateTaskArtifacts(spec, fldPath.Child("artifacts"))
 }
 
 func (r *validationReport) validateTaskVariables(spec *crds.TaskSpec, fldPath *field.Path, s *variableScope) {

@@ -18,6 +18,7 @@ func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []str
 	r := &validationReport{Options: o}
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindTaskRun, run.Annotations, nil)
+	r.warnAboutArtifactStorage(run.Annotations)
 	r.warnRetryPolicyWithoutRetries(run)
 	r.validateTaskRunSpec(&run.Spec, field.NewPath("spec"))
 	r.validateStatusMessage(&run.Spec, field.NewPath("spec"))

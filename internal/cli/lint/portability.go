@@ -39,6 +39,9 @@ func (c portabilityChecker) check() {
 		}
 		if ref := v.Spec.TaskRef; ref != nil {
 			c.checkResolver(ref.ResolverRef, crds.KindTask, at.Child("taskRef"))
+			if ref.Kind != "" && ref.Kind != crds.KindTask && ref.APIVersion == "" {
+				c.warnf(at.Child("taskRef", "kind"), "Tekton rejects this kind without an apiVersion: set it to %s, or remove it", crds.KindTask)
+			}
 		}
 		if claims := c.claimsByWorkspace(v.Spec.Workspaces); sets.New(slices.Collect(maps.Values(claims))...).Len() > 1 {
 			c.warnf(at.Child("workspaces"), "the run %s", severalPVCs)
@@ -160,6 +163,9 @@ func (c portabilityChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Pat
 		}
 		if t.TaskRef != nil {
 			c.checkResolver(t.TaskRef.ResolverRef, crds.KindTask, at.Child("taskRef"))
+			if t.TaskRef.APIVersion != "" && !IsCustomTask(t.TaskRef) {
+				c.warnf(at.Child("taskRef", "apiVersion"), "with apiVersion, Tekton waits for the controller of a custom task until the run times out: remove it")
+			}
 		}
 		if t.PipelineRef != nil {
 			c.checkResolver(t.PipelineRef.ResolverRef, crds.KindPipeline, at.Child("pipelineRef"))

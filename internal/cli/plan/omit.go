@@ -58,6 +58,11 @@ func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arg
 			rest, ok := strings.CutPrefix(name, "finally.")
 			return "$(tasks." + rest + ")", ok
 		})
+		if spec.Artifacts != nil {
+			for i, output := range spec.Artifacts.Outputs {
+				spec.Artifacts.Outputs[i].From = "tasks." + strings.TrimPrefix(output.From, "finally.")
+			}
+		}
 		if timeouts := run.Spec.Timeouts; timeouts != nil {
 			timeouts.Tasks, timeouts.Finally = timeouts.Finally, nil
 		}
@@ -111,10 +116,23 @@ func keepOrder(spec *crds.PipelineSpec, args Arguments) {
 		slices.Sort(inherited[i])
 		inherited[i] = slices.Compact(inherited[i])
 		t.RunAfter = slices.DeleteFunc(t.RunAfter, args.omits)
+		if t.Artifacts != nil {
+			t.Artifacts.Inputs = slices.DeleteFunc(t.Artifacts.Inputs, func(b crds.ArtifactBinding) bool { return producerIsOmitted(b.From, args) })
+		}
 		for _, name := range inherited[i] {
 			appendOnce(&t.RunAfter, name)
 		}
 	}
+	if spec.Artifacts != nil {
+		spec.Artifacts.Outputs = slices.DeleteFunc(spec.Artifacts.Outputs, func(o crds.PipelineArtifactOutput) bool { return producerIsOmitted(o.From, args) })
+	}
+}
+
+// producerIsOmitted reports whether the source of a declared artifact is a task that the run leaves out.
+func producerIsOmitted(from string, args Arguments) bool {
+	list, _, _ := strings.Cut(from, ".")
+	task, ok := crds.ArtifactProducer(from, list)
+	return ok && args.omits(task)
 }
 
 // dropUnusedInputs removes the params and workspaces that no remaining task uses, so that the user need not supply them. It

@@ -80,11 +80,12 @@ func IsUnknownField(run metav1.Object, err error) bool {
 	return err != nil && isShared(run) && strings.Contains(err.Error(), "cannot decode incoming new object: json: unknown field")
 }
 
-// WithoutFeatureFlags returns a copy of a TaskRun's earlier attempts without the feature flags in their provenance, because Tekton
-// may not know every flag.
-func WithoutFeatureFlags(attempts []crds.TaskRunStatus) []crds.TaskRunStatus {
+// WithoutUnknownFields returns a copy of a TaskRun's earlier attempts without the fields that Tekton may not know, such as the feature
+// flags in their provenance.
+func WithoutUnknownFields(attempts []crds.TaskRunStatus) []crds.TaskRunStatus {
 	attempts = slices.Clone(attempts)
 	for i, attempt := range attempts {
+		attempts[i] = attempt.AsEarlierAttempt()
 		if attempt.Provenance != nil {
 			attempts[i].Provenance = &crds.Provenance{RefSource: attempt.Provenance.RefSource}
 		}

@@ -193,7 +193,7 @@ func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) erro
 	}
 	version, err := p.writeStatus(ctx, sent)
 	if beside.IsUnknownField(p.Run, err) {
-		sent.RetriesStatus = beside.WithoutFeatureFlags(sent.RetriesStatus)
+		sent.RetriesStatus = beside.WithoutUnknownFields(sent.RetriesStatus)
 		version, err = p.writeStatus(ctx, sent)
 	}
 	if err != nil {

@@ -24,6 +24,7 @@ type taskSpec struct {
 	Sidecars     []sidecar                   `json:"sidecars,omitempty"`
 	Workspaces   []crds.WorkspaceDeclaration `json:"workspaces,omitempty"`
 	Results      []crds.TaskResult           `json:"results,omitempty"`
+	Artifacts    *crds.ArtifactDeclarations  `json:"artifacts,omitempty"`
 }
 
 type container struct {
@@ -64,6 +65,7 @@ type step struct {
 	Ref          *crds.Ref              `json:"ref,omitempty"`
 	Params       crds.Params            `json:"params,omitempty"`
 	Results      []crds.StepResult      `json:"results,omitempty"`
+	Artifacts    *crds.StepArtifacts    `json:"artifacts,omitempty"`
 	When         crds.WhenExpressions   `json:"when,omitempty"`
 }
 
@@ -93,6 +95,7 @@ type pipelineSpec struct {
 	Params      crds.ParamSpecs                     `json:"params,omitempty"`
 	Workspaces  []crds.PipelineWorkspaceDeclaration `json:"workspaces,omitempty"`
 	Results     []pipelineResult                    `json:"results,omitempty"`
+	Artifacts   *crds.PipelineArtifacts             `json:"artifacts,omitempty"`
 	Finally     []pipelineTask                      `json:"finally,omitempty"`
 }
 
@@ -108,6 +111,7 @@ type pipelineTask struct {
 	Resources    *resourceLists                      `json:"resources,omitempty"`
 	Params       crds.Params                         `json:"params,omitempty"`
 	Matrix       *crds.Matrix                        `json:"matrix,omitempty"`
+	Artifacts    *crds.PipelineTaskArtifacts         `json:"artifacts,omitempty"`
 	Workspaces   []crds.WorkspacePipelineTaskBinding `json:"workspaces,omitempty"`
 	Timeout      *metav1.Duration                    `json:"timeout,omitempty"`
 	PipelineRef  *taskOrPipelineRef                  `json:"pipelineRef,omitempty"`

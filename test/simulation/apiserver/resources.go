@@ -51,7 +51,7 @@ func resources() map[string]*Resource {
 	admission := admissionv1.SchemeGroupVersion
 	all := []*Resource{
 		{GroupVersionResource: tekton.WithResource("tasks"), Kind: "Task", custom: newOf[crds.Task]},
-		{GroupVersionResource: beta.WithResource("stepactions"), Kind: "StepAction", also: []string{"v1alpha1"}, custom: newOf[crds.StepAction]},
+		{GroupVersionResource: beta.WithResource("stepactions"), Kind: "StepAction", also: []string{"v1", "v1alpha1"}, custom: newOf[crds.StepAction]},
 		{GroupVersionResource: tekton.WithResource("taskruns"), Kind: "TaskRun", status: true, custom: newOf[crds.TaskRun],
 			fields: []string{"spec.taskRef.name", "spec.serviceAccountName", "spec.status", "spec.managedBy", "status.podName"}},
 		{GroupVersionResource: tekton.WithResource("pipelines"), Kind: "Pipeline", custom: newOf[crds.Pipeline]},

@@ -145,7 +145,8 @@ func (pl *Planner) retryAttempt(runStatus crds.TaskRunStatus, condition crds.Con
 // It omits a large taskSpec from retriesStatus, because all attempts have the same one.
 func statusForRetry(o *Observation, failed crds.TaskRunStatus, conditions crds.Conditions) crds.TaskRunStatus {
 	next := failed
-	failed.RetriesStatus, failed.ObservedGeneration = nil, o.Run.Generation
+	failed = failed.AsEarlierAttempt()
+	failed.ObservedGeneration = o.Run.Generation
 	if o.Run.Spec.Retries*encodedSize(failed.TaskSpec) > maxSpecCopyBytes {
 		failed.TaskSpec = nil
 	}

@@ -255,6 +255,7 @@ func (raw *rawResults) readArtifacts(steps []corev1.ContainerStatus, reports map
 			raw.readErrors = append(raw.readErrors, fmt.Sprintf("the artifacts of %s must be a JSON object with inputs and outputs: %v", owner, err))
 			return crds.Artifacts{}
 		}
+		a.MarkSubjects()
 		parsed = append(parsed, a)
 		return a
 	}
