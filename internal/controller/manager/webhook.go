@@ -80,7 +80,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 		o := AdmissionOptions(cfg, api.Settings.Now())
 		o.CheckResolver = api.Resolvers.Checker(ctx, cfg.MayResolve)
 		return o
-	}, Trace: registry.Webhook()}
+	}, SystemNamespace: cfg.Namespace, Trace: registry.Webhook()}
 	if cfg.Mode != config.ModeFull {
 		h.cfg.GetRun = func(kind string, key types.NamespacedName) (metav1.Object, error) {
 			request := api.Tekton.Get().Namespace(key.Namespace).Resource(strings.ToLower(kind)+"s").Name(key.Name).Timeout(2*time.Second).

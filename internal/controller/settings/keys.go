@@ -103,8 +103,9 @@ func (v *Values) bindKeys() []Key {
 			"Fails a run if a git SSH Secret of the run's ServiceAccount has no `known_hosts` entry.",
 			option.Boolean(&v.RequireKnownHosts, false)},
 		{flags, "set-security-context", NextPod,
-			"Runs the containers that Millrace adds to a pod as non-root, even if the steps run as root. `working-dir-initializer` keeps its step's user.",
-			option.Boolean(&v.SetSecurityContext, false)},
+			"Millrace always [restricts the containers that it adds](security.md#pod-security). " +
+				"If the ConfigMap itself has `true`, they are also non-root where a run would need root.",
+			v.securityContextOption()},
 		{flags, "set-security-context-read-only-root-filesystem", NextPod,
 			"Has no effect. The containers that Millrace adds have a read-only root file system, except `working-dir-initializer`, which follows its step.",
 			option.Boolean(&v.ReadOnlyRoot, false)},
@@ -124,20 +125,23 @@ func (v *Values) bindKeys() []Key {
 			"Records in each run's `status.provenance` which feature flags applied, and where a remote Task or Pipeline was fetched from.",
 			option.Boolean(&v.ProvenanceInStatus, true)},
 		{flags, "keep-status-spec-descriptions", NextRun,
-			"Keeps `description` fields when Millrace copies a Task or Pipeline into a run's status or a child run. `false` makes runs smaller.",
-			v.descriptionsOption()},
+			"Keeps `description` fields when Millrace copies a Task or Pipeline into a run's status or a child run. `true` makes runs larger.",
+			option.Boolean(&v.KeepDescriptions, false)},
 		{flags, "enable-param-enum", NextRun,
 			"Lets a param list its allowed values in `enum`, and rejects other values.",
 			option.Boolean(&v.ParamEnum, false)},
 		{flags, "enable-cel-in-whenexpression", NextRun,
 			"Allows Common Expression Language (CEL) in [`when` expressions](../use/concepts.md#when-expression).",
 			option.Boolean(&v.CEL, false)},
+		{flags, "enable-wait-exponential-backoff", NextRun,
+			"Has no effect, except that a run's `status.provenance` records it. Millrace always retries a failed request with a backoff.",
+			option.Boolean(&v.WaitBackoff, false)},
 		{flags, "surface-pod-events", AtOnce,
 			"Changes only wording. A run's status always reports a warning about its pending pod. With `true`, the text is the same as Tekton's.",
 			option.Boolean(&v.SurfacePodEvents, false)},
 		{flags, "enable-immutable-labels", Created,
 			"Rejects changes to a run's [pipeline labels](admission.md#updates), such as `tekton.dev/pipelineRun`. Tekton always rejects such changes.",
-			option.Boolean(&v.ImmutableLabels, false)},
+			option.Boolean(&v.ImmutableLabels, true)},
 		{flags, "reserve-largest-step", NextPod,
 			"Makes a pod request the resources of its [largest step](../use/scheduling.md), instead of the sum of all steps.",
 			option.Boolean(&v.ReserveLargestStep, false)},
@@ -155,8 +159,8 @@ func (v *Values) bindKeys() []Key {
 			"Sets the timeout of a run that specifies none. `0` means no timeout.",
 			option.Of(&v.DefaultTimeout, time.Hour, "minutes", parseMinutes, formatMinutes)},
 		{defaults, "default-service-account", NextPod,
-			"Names the ServiceAccount of a run that specifies none. If empty, the run uses the ServiceAccount `default`.",
-			option.Text(&v.DefaultServiceAccount, "")},
+			"Names the ServiceAccount of a run that specifies none.",
+			option.Text(&v.DefaultServiceAccount, "default")},
 		{defaults, "default-managed-by-label-value", NextPod,
 			"Sets the value of the label `app.kubernetes.io/managed-by` on TaskRuns and their pods.",
 			option.Text(&v.ManagedByLabel, "tekton-pipelines")},
@@ -204,17 +208,22 @@ func (v *Values) bindKeys() []Key {
 // less.
 const resultSizeLimit = 1572864
 
-// descriptionsOption returns the option for keep-status-spec-descriptions. A run's status.provenance lists this setting only if it is
-// explicitly set to true, so that a default installation records the same feature flags as Tekton.
-func (v *Values) descriptionsOption() option.Value {
-	return option.Of(&v.KeepDescriptions, true, "boolean", func(text string) (bool, error) {
-		keep, err := strconv.ParseBool(text)
-		if err != nil {
-			return false, errors.New("want true or false")
-		}
-		v.recordKeepDescriptions = keep
-		return keep, nil
-	}, strconv.FormatBool)
+// securityContextOption returns the option for set-security-context. As in Tekton, the default is true. Only an operator's own
+// "true" also forbids root, because that has a price: restored files lose their owners, and OpenShift chooses another SCC.
+func (v *Values) securityContextOption() option.Value {
+	return securityContextValue{option.Boolean(&v.SetSecurityContext, true), v}
+}
+
+type securityContextValue struct {
+	option.Value
+
+	values *Values
+}
+
+func (s securityContextValue) Set(text string) error {
+	err := s.Value.Set(text)
+	s.values.ForbidRoot = err == nil && s.values.SetSecurityContext
+	return err
 }
 
 func durationOptionDefaultZero(field *time.Duration) option.Value {

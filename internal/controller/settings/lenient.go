@@ -70,14 +70,13 @@ func trimValue(k Key, text string) string {
 // negative limit.
 func acceptedByTekton(k Key, text string) bool {
 	switch k.Type() {
-	case "integer", "minutes":
+	case "integer":
 		n, err := strconv.Atoi(text)
 		return err == nil && (k.Name != "max-result-size" || n < resultSizeLimit)
 	case "duration":
 		_, err := time.ParseDuration(text)
 		return err == nil
 	default:
-		// Tekton does not validate these two settings at startup.
-		return k.Name == "default-task-run-workspace-binding" || k.Name == "enable-informer-cache-transforms"
+		return k.Name == "enable-informer-cache-transforms" // Tekton does not validate this setting at startup
 	}
 }

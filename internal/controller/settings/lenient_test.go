@@ -16,8 +16,8 @@ func TestValuesThatTektonAcceptsDoNotBlockStartup(t *testing.T) {
 		"enable-informer-cache-transforms": "yes",
 	})
 	s.Take(settings.ConfigDefaults, "2", map[string]string{
-		"default-timeout-minutes": "-1", "default-max-matrix-combinations-count": "0", "default-imagepullbackoff-timeout": "-1s",
-		"default-maximum-resolution-timeout": "0", "default-task-run-workspace-binding": "[",
+		"default-max-matrix-combinations-count": "0", "default-imagepullbackoff-timeout": "-1s",
+		"default-maximum-resolution-timeout": "0", "default-task-run-workspace-binding": "{emptyDir: {}, unknown: 1}",
 		"default-pod-template": "  schedulerName: mine\n  unknown: 1\n",
 	})
 	if !isReady(s) {
@@ -29,6 +29,14 @@ func TestValuesThatTektonAcceptsDoNotBlockStartup(t *testing.T) {
 	for _, key := range []string{"max-result-size", "default-pod-template"} {
 		if !slices.ContainsFunc(s.Complaints(), func(c settings.Complaint) bool { return c.Key == key && !c.NeverGood }) {
 			t.Errorf("no warning for %s", key)
+		}
+	}
+}
+
+func TestValuesThatTektonRejectsBlockStartup(t *testing.T) {
+	for key, value := range map[string]string{"default-timeout-minutes": "-1", "default-task-run-workspace-binding": "["} {
+		if _, _, complaints := load(nil, map[string]string{key: value}); len(complaints) != 1 || !complaints[0].NeverGood {
+			t.Errorf("%s: %q: got the complaints %+v, want one that blocks startup", key, value, complaints)
 		}
 	}
 }

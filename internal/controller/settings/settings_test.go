@@ -2,6 +2,7 @@ package settings_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -71,6 +72,28 @@ func TestDefaultsMatchTekton(t *testing.T) {
 	}
 	if len(complaints) > 0 {
 		t.Error(complaints)
+	}
+}
+
+// These are the flags in the provenance of a run on Tekton v1.20.0 with its default settings.
+func TestDefaultProvenanceMatchesTekton(t *testing.T) {
+	c, _, _ := load(nil, nil)
+	want := map[string]any{
+		"awaitSidecarReadiness": true, "coschedule": "workspaces", "enableAPIFields": "beta", "enableProvenanceInStatus": true,
+		"enforceNonfalsifiability": "none", "maxResultSize": 4096, "resultExtractionMethod": "termination-message",
+		"runningInEnvWithInjectedSidecars": true, "sendCloudEventsForRuns": true, "setSecurityContext": true, "verificationNoMatchPolicy": "ignore",
+	}
+	if got := c.Provenance.FeatureFlags; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestOnlyAnExplicitSecurityContextFlagForbidsRoot(t *testing.T) {
+	for value, want := range map[string]bool{"": false, "false": false, "true": true, "ture": false} {
+		c, p, _ := load(map[string]string{"set-security-context": value}, nil)
+		if c.SetSecurityContext != want || p.Coschedule.NonRoot != want {
+			t.Errorf("%q forbids root in task pods: %v, and in affinity assistants: %v; want %v", value, c.SetSecurityContext, p.Coschedule.NonRoot, want)
+		}
 	}
 }
 
@@ -347,7 +370,7 @@ func TestFlagToKeepDescriptionsInStatusAppliesToTaskRunsAndPipelineRuns(t *testi
 			flags["keep-status-spec-descriptions"] = value
 		}
 		c, p, _ := load(flags, nil)
-		recorded, omit := c.Provenance.FeatureFlags["keepStatusSpecDescriptions"] == true, value == "false"
+		recorded, omit := c.Provenance.FeatureFlags["keepStatusSpecDescriptions"] == true, value != "true"
 		if c.OmitDescriptions != omit || p.OmitDescriptions != omit || recorded != (value == "true") {
 			t.Errorf("%v: TaskRuns %v, PipelineRuns %v, provenance %v", flags, c.OmitDescriptions, p.OmitDescriptions, recorded)
 		}

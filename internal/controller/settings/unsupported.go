@@ -8,10 +8,9 @@ import "slices"
 func unsupportedKeys() map[string]map[string][]string {
 	return map[string]map[string][]string{
 		FeatureFlags: {
-			"enable-concise-resolver-syntax":  {"false"},
-			"enable-step-actions":             {"true"},
-			"enable-tekton-oci-bundles":       nil, // Tekton ignores it too
-			"enable-wait-exponential-backoff": nil, // Millrace does not poll, so any value is harmless
+			"enable-concise-resolver-syntax": {"false"},
+			"enable-step-actions":            {"true"},
+			"enable-tekton-oci-bundles":      nil, // Tekton ignores it too
 		},
 		ConfigObservability: {
 			"metrics-protocol": {"prometheus"}, "metrics.backend-destination": {"prometheus"}, "metrics-endpoint": {}, "metrics-export-interval": nil,

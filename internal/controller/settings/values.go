@@ -36,6 +36,8 @@ type Values struct {
 	DisableInlineSpec  []string
 	RequireKnownHosts  bool
 	SetSecurityContext bool
+	ForbidRoot         bool // set-security-context is true, and not by default
+	WaitBackoff        bool
 	ReadOnlyRoot       bool
 	Nonfalsifiability  string
 	NoMatchPolicy      trust.NoMatchPolicy
@@ -45,8 +47,6 @@ type Values struct {
 	ReserveLargestStep bool
 	MaskSecrets        *bool
 	RequireMaskSecrets []string
-
-	recordKeepDescriptions bool // whether a run's status.provenance lists keep-status-spec-descriptions; see descriptionsOption
 
 	// Set by the config-defaults ConfigMap.
 	DefaultTimeout              time.Duration // negative disables the timeout
@@ -92,7 +92,7 @@ func (v *Values) TaskRuns(c *taskrun.Config) {
 	c.DisableCredentials = v.DisableCredentials
 	c.RequireKnownHosts = v.RequireKnownHosts
 	c.RequireSPIRE = v.Nonfalsifiability == "spire"
-	c.SetSecurityContext = v.SetSecurityContext
+	c.SetSecurityContext = v.ForbidRoot
 	c.SurfacePodEvents = v.SurfacePodEvents
 	c.ReserveLargestStep = v.ReserveLargestStep
 	c.MaskSecrets, c.RequireMaskSecrets = v.MaskSecrets, v.RequireMaskSecrets
@@ -130,7 +130,7 @@ func (v *Values) PipelineRuns(c *pipelinerun.Config) {
 	c.OmitDescriptions = !v.KeepDescriptions
 	c.DefaultTimeout = v.DefaultTimeout
 	c.Coschedule.Mode, c.Coschedule.Template = v.Coschedule, v.AssistantTemplate
-	c.Coschedule.NonRoot = v.SetSecurityContext
+	c.Coschedule.NonRoot = v.ForbidRoot
 	c.MaxMatrix = v.MaxMatrix
 	c.ManagedByLabel = v.ManagedByLabel
 	c.PodTemplate = v.PodTemplate
@@ -162,7 +162,8 @@ func (v *Values) provenance() *crds.Provenance {
 		"enableProvenanceInStatus":            true,
 		"enableSurfacePodEvents":              v.SurfacePodEvents,
 		"enableTerminationMessageCompression": v.CompressMessages,
-		"keepStatusSpecDescriptions":          v.recordKeepDescriptions,
+		"enableWaitExponentialBackoff":        v.WaitBackoff,
+		"keepStatusSpecDescriptions":          v.KeepDescriptions,
 		"maxResultSize":                       v.MaxResultSize,
 		"resultExtractionMethod":              string(v.ResultsFrom),
 		"runningInEnvWithInjectedSidecars":    v.InjectedSidecars,

@@ -3,6 +3,7 @@ package webhook
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -22,6 +23,7 @@ type admissionRequest struct {
 	kind         schema.GroupVersionKind
 	name         string
 	user         string
+	groups       []string // the user's groups
 	isUpdate     bool
 	object       []byte
 	oldObject    []byte // set only for an update or a delete
@@ -60,7 +62,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) admissionResult,
 func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsAdmission bool) {
 	req = admissionRequest{
 		kind: schema.GroupVersionKind(r.Kind), name: r.Name, user: r.UserInfo.Username, isUpdate: r.Operation == admissionv1.Update,
-		object: r.Object.Raw, oldObject: r.OldObject.Raw,
+		groups: r.UserInfo.Groups, object: r.Object.Raw, oldObject: r.OldObject.Raw,
 		fromV1Beta1: r.Kind.Version == crds.Version && r.RequestKind != nil && r.RequestKind.Version == "v1beta1",
 	}
 	var options metav1.CreateOptions // UpdateOptions has the same fields
@@ -98,6 +100,17 @@ func truncateWarning(warning string) string {
 func rejectBadRequest(message string) admissionResult {
 	return admissionResult{failureStatus: &metav1.Status{Status: metav1.StatusFailure,
 		Reason: metav1.StatusReasonBadRequest, Code: http.StatusBadRequest, Message: message}}
+}
+
+// isFromController reports whether Millrace's controller sent the request. A single-namespace installation can be in any namespace.
+func (req admissionRequest) isFromController() bool {
+	return strings.HasSuffix(req.user, ":millrace-controller")
+}
+
+// mayRelabel reports whether the user may change a run's pipeline labels. The controller corrects them, as for a nested pipeline.
+// As in Tekton, so may every ServiceAccount of the installation's namespace.
+func (req admissionRequest) mayRelabel(systemNamespace string) bool {
+	return req.isFromController() || slices.Contains(req.groups, "system:serviceaccounts:"+systemNamespace)
 }
 
 // partialObject holds the fields that are read before an object is fully decoded.

@@ -40,6 +40,8 @@ const (
 type Config struct {
 	// Options returns the current settings, once per request. Nil means Tekton's defaults.
 	Options func() validation.Options
+	// SystemNamespace is the installation's namespace. Its ServiceAccounts may change a run's pipeline labels.
+	SystemNamespace string
 	// Limit is the maximum size of an AdmissionReview. The default is the API server's 3 MiB.
 	Limit int64
 	// ConversionLimit is the maximum size of a ConversionReview. The default, 32 MiB, fits a
@@ -101,7 +103,11 @@ func NewHandler(cfg Config) http.Handler {
 	add(PathDefault, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
 		return withSafeCancellation(req, func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) })
 	}))
-	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return kinds.validate(req, cfg.Options()) }))
+	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
+		o := cfg.Options()
+		o.ImmutableLabels = o.ImmutableLabels && !req.mayRelabel(cfg.SystemNamespace)
+		return kinds.validate(req, o)
+	}))
 	add(pathChooseMillrace, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
 		return withoutResultsAnnotations(withDefaultRepository(setEngine(req, true), req, cfg.Options()), req)
 	}))

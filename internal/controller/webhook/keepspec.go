@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"encoding/json"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 
@@ -28,7 +27,7 @@ func keepSpec(req admissionRequest, d defaulting.Defaults) admissionResult {
 	}
 	kept, requested := mustMarshal(map[string]any{"spec": old.Spec}), mustMarshal(map[string]any{"spec": updated.Spec})
 	switch {
-	case strings.HasSuffix(req.user, ":millrace-controller"), // it edits nothing else, so this also covers defaults that only Tekton has
+	case req.isFromController(), // it edits nothing else, so this also covers defaults that only Tekton has
 		req.kind.Kind == crds.KindTaskRun && equalWithDefaults(kept, requested, d.TaskRun),
 		req.kind.Kind == crds.KindPipelineRun && equalWithDefaults(kept, requested, d.PipelineRun):
 		return admissionResult{patch: []patchOperation{{"replace", "/spec", old.Spec}}}

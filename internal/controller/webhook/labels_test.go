@@ -40,3 +40,20 @@ func TestChangingPipelineLabelsIsRejectedOnlyIfImmutabilityIsEnabled(t *testing.
 		}
 	}
 }
+
+// The controller replaces the label that a nested PipelineRun has from its parent with the name of its own Pipeline.
+func TestControllersMayChangePipelineLabels(t *testing.T) {
+	h := NewHandler(Config{SystemNamespace: "tekton-pipelines", Options: func() validation.Options { return validation.Options{ImmutableLabels: true} }})
+	const run = `{"metadata":{"name":"build","labels":{"tekton.dev/pipeline":%q}},"spec":{"pipelineRef":{"name":"inner"}}}`
+	body := review{kind: "PipelineRun", operation: admissionv1.Update, old: fmt.Sprintf(run, "outer"), object: fmt.Sprintf(run, "inner")}.body()
+	for user, want := range map[string]bool{
+		`{"username":"system:serviceaccount:tekton-pipelines:other","groups":["system:serviceaccounts:tekton-pipelines"]}`: true,
+		`{"username":"system:serviceaccount:ci:millrace-controller","groups":["system:serviceaccounts:ci"]}`:               true,
+		`{"username":"system:serviceaccount:ci:default","groups":["system:serviceaccounts:ci"]}`:                           false,
+		`{"username":"admin","groups":["system:masters"]}`:                                                                 false,
+	} {
+		if got := answerOf(t, post(h, PathValidate, strings.Replace(body, `"userInfo":{}`, `"userInfo":`+user, 1))); got.Allowed != want {
+			t.Errorf("%s: allowed is %v, want %v: %v", user, got.Allowed, want, got.Result)
+		}
+	}
+}
