@@ -66,11 +66,15 @@ func loadInputs(t *testing.T, folders []string, repository bool) (inputs []*inpu
 			in.name, in.text = names[file], text
 		}
 		in.expected[file], in.promises = expected[file], append(in.promises, promises[file]...)
-		in.alpha = in.alpha || filepath.Dir(file) == alphaInputs || bytes.Contains(text, []byte("# alpha:"))
+		in.alpha = in.alpha || needsAlpha(file, text)
 		in.stated = in.stated || stated
 		in.fakeClock = in.fakeClock || bytes.Contains(text, []byte("# fake clock:"))
 	}
 	return inputs
+}
+
+func needsAlpha(file string, text []byte) bool {
+	return filepath.Dir(file) == alphaInputs || bytes.Contains(text, []byte("# alpha:"))
 }
 
 func digestOf(content []byte) string { return fmt.Sprintf("%.6x", sha256.Sum256(content)) }
