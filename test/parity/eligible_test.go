@@ -19,7 +19,7 @@ import (
 // replayedKinds are the kinds that the simulated API server stores as a real one does.
 var replayedKinds = []string{
 	crds.APIVersion + " Task", crds.APIVersion + " TaskRun", crds.APIVersion + " Pipeline", crds.APIVersion + " PipelineRun",
-	crds.Group + "/v1beta1 StepAction", "v1 ConfigMap", "v1 Secret", "v1 ServiceAccount", "v1 LimitRange",
+	crds.APIVersion + " StepAction", crds.Group + "/v1beta1 StepAction", "v1 ConfigMap", "v1 Secret", "v1 ServiceAccount", "v1 LimitRange",
 }
 
 // inputNeedsCluster returns why an input cannot be replayed, or "".

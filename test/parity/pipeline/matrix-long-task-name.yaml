@@ -1,4 +1,4 @@
-# Truncated child names keep their index.
+# Truncated child names keep their index. Tekton's webhook rejects this file, because it takes the task's param os for the pipeline's array.
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata: {name: r}

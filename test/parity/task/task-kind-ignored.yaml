@@ -1,4 +1,4 @@
-# A TaskRun ignores the kind of its taskRef.
+# A TaskRun's taskRef has another kind than Task, and no apiVersion. Tekton rejects the run. Millrace ignores the kind.
 apiVersion: tekton.dev/v1
 kind: Task
 metadata: {name: task}

@@ -1,0 +1,28 @@
+# Include entries have numbers as names, which are not their positions. The results are in the order of those names.
+apiVersion: tekton.dev/v1
+kind: Task
+metadata: {name: say}
+spec:
+  params: [{name: part}, {name: os, default: none}]
+  results: [{name: run}]
+  steps:
+  - {name: say, image: busybox, script: 'printf $(params.part)@$(context.taskRun.name) > $(results.run.path)'}
+---
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: r}
+spec:
+  pipelineSpec:
+    tasks:
+    - name: build
+      taskRef: {name: say}
+      matrix:
+        include:
+        - {name: '10', params: [{name: part, value: one}]}
+        - {name: '2', params: [{name: part, value: two}]}
+        - {name: '0', params: [{name: part, value: three}]}
+    - name: collect
+      params: [{name: runs, value: '$(tasks.build.results.run[*])'}]
+      taskSpec:
+        params: [{name: runs, type: array}]
+        steps: [{name: list, image: busybox, command: [echo], args: ['$(params.runs[*])']}]
