@@ -25,7 +25,7 @@ func checkValid(t *testing.T, in Input) {
 		if kind.APIVersion == "v1" {
 			continue
 		}
-		options := validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}
+		options := validation.Options{Alpha: alpha, Artifacts: alpha || in.EnablesArtifacts && strings.HasSuffix(kind.Kind, "Run"), ParamEnum: alpha, CEL: alpha}
 		if errs, _ := webhook.Admit(kind.GroupVersionKind(), raw, options); len(errs) > 0 {
 			t.Fatalf("seed %d: %v\n%s", in.seed, errs, in.YAML)
 		}
@@ -38,12 +38,15 @@ func TestGeneratedRunsAreValidAndUseEveryEnabledFeature(t *testing.T) {
 		"envFrom:", "stepTemplate:", "podTemplate:", "taskRunSpecs:", "name: $(params.cfg)", "$(steps.s1.results.list[*])", "$(tasks.fetch.results.obj.k)",
 		`\000`, "$$(A)", otherScript,
 		"$(params.gone)", "$(params.text.key)", "$(params.pair.gone)", "$(params.none[0])", "name: gone", "$(workspaces.gone.path)",
+		"v1\nkind: StepAction", "v1beta1\nkind: StepAction", "name: mac", "Not.A.Label", "$(steps.s1.results.list)", `"a\134tb"`, "name: shorten",
+		cleanupAnnotation, NamespaceFlags, "default-pod-template:", `"subject":true`, "subject: true", "from: tasks.fetch.outputs.out",
+		"$(step.artifacts.path)", "$(artifacts.path)",
 	}
-	alphaFeatures := []string{"cel:", "enum:", "$(step.artifacts.path)", "$(artifacts.path)", "      pipelineRef:"}
+	alphaFeatures := []string{"cel:", "enum:", "      pipelineRef:"}
 	for _, profile := range []Profile{Default, Alpha} {
 		var all strings.Builder
 		for seed := 1; seed <= 200; seed++ {
-			in := Generate(seed, Options{Profile: profile})
+			in := Generate(seed, Options{Profile: profile, NamespaceSettings: true})
 			checkValid(t, in)
 			all.Write(in.YAML)
 		}

@@ -5,8 +5,8 @@
 //
 //   - REFERENCE: the kubeconfig of the reference cluster.
 //   - SEEDS and FROM: the number of inputs (default 100) and the first seed (default random).
-//   - PROFILE=alpha adds nested pipelines, artifacts, CEL and enums, and sets their feature flags on
-//     both clusters for the test.
+//   - PROFILE=alpha adds nested pipelines, CEL, enums and artifacts in any definition, and sets their feature flags on
+//     both clusters for the test. Without it, some inputs turn artifacts on for their own namespace.
 //   - PROFILE=mounts varies volumes, workspaces, users, credentials, sidecars and name lengths, instead
 //     of params and results. Each container prints its mounts and files, with owners and modes.
 //   - PROFILE=fields puts params, an earlier task's results and $(NAME) references into every field that takes them. It

@@ -12,9 +12,9 @@ import (
 // A Profile selects the Tekton features that the generated runs may use.
 type Profile string
 
-// The profiles. Alpha adds nested pipelines, artifacts, CEL and enums to Default. Mounts varies volumes, workspaces,
-// users, credentials, sidecars and name lengths, instead of params and results. Fields puts params, results and $(NAME) references
-// into every field that takes them.
+// The profiles. Alpha adds nested pipelines, CEL, enums and artifacts in any definition to Default.
+// Mounts varies volumes, workspaces, users, credentials, sidecars and name lengths, instead of params and results.
+// Fields puts params, results and $(NAME) references into every field that takes them.
 const (
 	Default Profile = "default"
 	Alpha   Profile = "alpha"
@@ -36,6 +36,8 @@ type Options struct {
 	PipelinesOnly bool // never generate a standalone TaskRun, and let tasks run long enough for the next to be prestarted
 	GenerateName  bool // give the run a generateName instead of a name, as millrace run does
 	Claims        bool // bind a writable volumeClaimTemplate workspace, and add the KeepsClaims annotation to the run
+	// NamespaceSettings sometimes adds ConfigMaps that override settings. The cluster needs the feature flag per-namespace-configuration.
+	NamespaceSettings bool
 }
 
 // KeepsClaims is an annotation, as a line of YAML, that keeps a generated run's workspaces on PVCs. To store the workspaces in an
@@ -48,6 +50,8 @@ type Input struct {
 	// HidesWorkspace is set if a container mounts a workspace and another volume at the same path. Millrace 0.4.0 and earlier did not
 	// mount the workspace in such a container. The run may therefore succeed on those releases but fail on the current one.
 	HidesWorkspace bool
+	// EnablesArtifacts is set if the input turns enable-artifacts on for its namespace.
+	EnablesArtifacts bool
 
 	seed    int
 	options Options
@@ -63,6 +67,12 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 	c := chooser{choiceLog: &choiceLog{seed: seed, allowed: allowed}}
 	g := &generator{alpha: options.Profile == Alpha, claims: options.Claims, pipelinesOnly: options.PipelinesOnly}
 	g.enums = g.alpha && c.chance("enums", 60)
+	if options.Profile != Mounts && options.Profile != Fields {
+		g.cleansUp = c.chance("cleanup", 15)
+		if options.NamespaceSettings {
+			g.addNamespaceSettings(c.at("namespace"))
+		}
+	}
 	switch {
 	case options.Profile == Mounts:
 		g.mountRun(c)
@@ -76,10 +86,17 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 	if options.GenerateName {
 		g.objects[len(g.objects)-1]["metadata"] = object{"generateName": "r-"} // the run is the last object
 	}
+	annotations := object{}
 	if options.Claims {
 		key, value, _ := strings.Cut(KeepsClaims, ": ")
+		annotations[key] = value
+	}
+	if g.cleansUp {
+		annotations[cleanupAnnotation] = "true"
+	}
+	if len(annotations) > 0 {
 		metadata, _ := g.objects[len(g.objects)-1]["metadata"].(object)
-		metadata["annotations"] = object{key: value}
+		metadata["annotations"] = annotations
 	}
 	objects := slices.Concat(g.configObjects(), g.objects)
 	documents := make([][]byte, 0, len(objects))
@@ -90,7 +107,10 @@ func generate(seed int, options Options, allowed func(path string) bool) Input {
 		}
 		documents = append(documents, document)
 	}
-	return Input{YAML: bytes.Join(documents, []byte("---\n")), HidesWorkspace: g.hidesWorkspace, seed: seed, options: options, choices: c.taken}
+	return Input{
+		YAML: bytes.Join(documents, []byte("---\n")), HidesWorkspace: g.hidesWorkspace, EnablesArtifacts: g.inlineArtifacts,
+		seed: seed, options: options, choices: c.taken,
+	}
 }
 
 // Shrink minimizes a failing test case by removing parts of its YAML, large parts first. It keeps a removal only if
@@ -136,14 +156,20 @@ type generator struct {
 
 	pipelinesOnly  bool // see Options.PipelinesOnly
 	hidesWorkspace bool // see Input.HidesWorkspace
+
+	inlineArtifacts bool // see Input.EnablesArtifacts
+	cleansUp        bool // the run has cleanupAnnotation, and each step prints whether its pod has it too
 }
 
+const cleanupAnnotation = "tekton.dev/auto-cleanup-pvc"
+
 func (g *generator) create(kind, name string, spec object) {
-	apiVersion := "tekton.dev/v1"
-	if kind == "StepAction" {
-		apiVersion = "tekton.dev/v1beta1"
-	}
-	g.objects = append(g.objects, object{"apiVersion": apiVersion, "kind": kind, "metadata": object{"name": name}, "spec": spec})
+	g.objects = append(g.objects, object{"apiVersion": "tekton.dev/v1", "kind": kind, "metadata": object{"name": name}, "spec": spec})
+}
+
+func (g *generator) createStepAction(c chooser, name string, spec object) {
+	g.create("StepAction", name, spec)
+	g.objects[len(g.objects)-1]["apiVersion"] = pick(c, "apiVersion", "tekton.dev/v1beta1", "tekton.dev/v1")
 }
 
 // configObjects returns the ConfigMaps that the generated run may refer to, or nil if the run uses none.

@@ -34,7 +34,7 @@ type pipeline struct {
 
 func (g *generator) pipelineRun(c chooser) {
 	run, template := object{}, object{}
-	p := &pipeline{generator: g, name: "p", embedded: !c.chance("ref", 35), mayFail: c.chance("mayFail", 15)}
+	p := &pipeline{generator: g, name: "p", embedded: g.embeds(c, 35), mayFail: c.chance("mayFail", 15)}
 	params := g.params(c, forAll(literalScope()), p.embedded)
 	run.add("params", params.passed...)
 	if p.hasWorkspace = c.chance("workspace", 45) || g.claims; p.hasWorkspace {
@@ -104,12 +104,15 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	if !finally && len(p.tasks) > 0 && (p.mayFail || c.chance("runAfter", 50)) {
 		pt["runAfter"] = slices.Clone(p.tasks)
 	}
+	if pt["runAfter"] != nil && p.allowsArtifacts(p.embedded) && c.chance("bindings", 75) {
+		defer replaceRunAfterWithBindings(pt)
+	}
 	p.tasks = append(p.tasks, name)
 	if c.chance("guarded", 20) {
 		defer func() { p.mayLackResults = true }()
 		pt["when"] = p.when(c, p.scope)
 	}
-	embedded := !c.chance("ref", 40)
+	embedded := p.embeds(c, 40)
 	// Tekton and Millrace differ on a nested Pipeline in a run that stops after a failure, so nest only if no task can fail.
 	nests := p.alpha && !p.nested && !finally && !p.mayFail && c.chance("nested", 25)
 	if nests && embedded {
@@ -132,6 +135,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	}
 
 	t := &task{generator: p.generator, name: p.name + "-" + name, scope: own, hasWorkspace: bindsWorkspace, mayFail: p.mayFail}
+	t.inRun = embedded && p.embedded
 	if embedded {
 		t.scope = p.inheritedScope(params)
 		// Tekton and Millrace differ on a reference to another task's artifacts, except in an embedded taskSpec that runs after that task.
@@ -145,7 +149,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	if p.mayFail && !t.retries && c.chance("continue", 50) {
 		pt["onError"] = "continue"
 	}
-	fansOut := !p.nested && c.chance("matrix", 15)
+	fansOut := !p.nested && c.chance("matrix", 25)
 	if fansOut {
 		pt["matrix"] = p.matrix(c.at("matrix"), t, &params)
 	}
@@ -158,6 +162,16 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	p.addResults(c, name, t, fansOut)
 	p.mayLackResults = p.mayLackResults || p.mayFail || fansOut
 	return pt
+}
+
+// replaceRunAfterWithBindings orders a pipeline task by binding an artifact of each earlier task.
+func replaceRunAfterWithBindings(pt object) {
+	bindings := object{}
+	for _, task := range pt["runAfter"].([]string) { //nolint:forcetypeassert // pipeline.task sets it
+		bindings.add("inputs", object{"name": task, "from": "tasks." + task + ".outputs.out"})
+	}
+	pt["artifacts"] = bindings
+	delete(pt, "runAfter")
 }
 
 // scopeOfParam returns the $(...) references that may appear in the value of a pipeline task's param.
@@ -200,16 +214,27 @@ func (p *pipeline) matrix(c chooser, t *task, params *params) object {
 		os = value{content: []any{"linux"}} // Tekton and Millrace differ on an empty matrix in any task but the first.
 	}
 	t.scope = t.scope.with(variable{"params.os", stringType, os}, variable{"params.extra", stringType, extra})
-	if !c.chance("includeOnly", 20) {
+	if !c.chance("includeOnly", 55) {
 		matrix.add("params", object{"name": "os", "value": os.content})
 	}
 	if c.chance("include", 30) {
 		matrix.add("include", object{"name": "one", "params": []any{object{"name": "extra", "value": extra.content}}})
 	}
 	if matrix["params"] == nil {
-		matrix.add("include", object{"name": "two", "params": []any{object{"name": "os", "value": "linux"}}})
+		for _, os := range c.at("entries").atLeastOne(60, "windows", "mac", "linux") {
+			matrix.add("include", includeEntry(c.at("entries").at(os), os))
+		}
 	}
 	return matrix
+}
+
+// includeEntry returns an entry of matrix.include. If all entries have valid and different names, the child runs get those names.
+func includeEntry(c chooser, os string) object {
+	entry := object{"name": os, "params": []any{object{"name": "os", "value": os}}}
+	if c.chance("oddName", 25) {
+		entry["name"] = pick(c, "name", "one", "10", strings.Repeat(os[:1], 60), "Not.A.Label", "")
+	}
+	return entry
 }
 
 func (p *pipeline) addResults(c chooser, name string, t *task, fansOut bool) {

@@ -77,7 +77,7 @@ func (t *task) addStaleStep(c chooser, standalone bool) {
 		step["when"] = isIn("$(params.text)", "never")
 		step.add("args", pick(c, "argument", references...))
 	default:
-		t.create("StepAction", t.name+"-stale", object{"params": []any{object{"name": "stale"}}, "image": image, "script": printEnvironment})
+		t.createStepAction(c, t.name+"-stale", object{"params": []any{object{"name": "stale"}}, "image": image, "script": printEnvironment})
 		step = object{"name": "stale", "ref": object{"name": t.name + "-stale"}, "params": []any{object{"name": "stale", "value": value}}}
 	}
 	t.spec.add("steps", step)

@@ -34,7 +34,7 @@ func (t *task) step(c chooser, name string) object {
 		container.add("params", p.declared...)
 		step.add("params", p.passed...)
 		step["ref"] = object{"name": t.name + "-" + name}
-		t.create("StepAction", t.name+"-"+name, container)
+		t.createStepAction(c, t.name+"-"+name, container)
 	} else {
 		t.addEnvFrom(c, step, static)
 	}
@@ -45,11 +45,16 @@ func (t *task) step(c chooser, name string) object {
 	container.add("args", runtime.items(c.at("args"))...)
 
 	script := printEnvironment + t.printFiles(c, name)
+	if t.cleansUp {
+		field := object{"fieldPath": "metadata.annotations['" + cleanupAnnotation + "']"}
+		container.add("env", object{"name": "CLEANUP", "valueFrom": object{"fieldRef": field}})
+		script += "echo cleanup=$CLEANUP\n"
+	}
 	if t.pipelinesOnly && t.spec["steps"] == nil {
 		script += awaitPrestart
 	}
 	if !guarded { // A step with a when expression writes no results: Tekton and Millrace differ on the results of a skipped step.
-		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name)
+		script += t.writeResults(c, name, container, usesAction) + t.writeArtifacts(c, name, container, usesAction)
 	}
 	asCommand := c.chance("command", 30)
 	if !asCommand && !usesAction && c.chance("inline", 50) {
@@ -99,7 +104,11 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 		script += command + " >$(step.results." + name + ".path)\n"
 		reference := "steps." + step + ".results." + name
 		t.stepResults = append(t.stepResults, variable{reference, typeOf(name), v})
-		if c.chance("export", 60) && t.declareResult(name, v) {
+		if typeOf(name) != stringType && c.chance("asText", 50) {
+			t.stepResults = append(t.stepResults, variable{reference, stringType, v})
+		}
+		// Tekton and Millrace differ if a task result takes its value from a string step result that parses as an array or object.
+		if !isStructuredText(v) && c.chance("export", 60) && t.declareResult(name, v) {
 			declared := declaration(name)
 			declared["value"] = "$(" + reference + ")"
 			t.spec.add("results", declared)
@@ -120,6 +129,11 @@ func (t *task) writeResults(c chooser, step string, container object, isAction b
 	return script
 }
 
+func isStructuredText(v value) bool {
+	text, _ := v.content.(string)
+	return json.Valid([]byte(text)) && strings.ContainsAny(text, "[{")
+}
+
 func resultNames() []string { return []string{"a", "b", "list", "obj"} }
 
 // taskResultScope returns the strings that a generated task result may contain. It excludes strings that contain "$(", because
@@ -134,8 +148,8 @@ func taskResultScope(name string) scope {
 
 func stepResultScope(name string) scope {
 	s := taskResultScope(name).withoutNUL()
-	if typeOf(name) == stringType { // Do not generate a string step result that parses as an array or object: Tekton and Millrace differ there.
-		return s.withoutLiterals(`["x"]`).withoutLiterals(`{"k"`)
+	if typeOf(name) == stringType { // text that decoding it as JSON would change
+		s.literals = append(s.literals, `""`, `"a\tb"`+"\n", "null\n", "[]", "{}", `[ "x" ]`, "1.50")
 	}
 	return s
 }
@@ -163,15 +177,19 @@ func resultValue(c chooser, name string, s scope) (value, string) {
 }
 
 // writeArtifacts returns shell commands that write random Tekton artifact metadata for the step or its task.
-func (t *task) writeArtifacts(c chooser, step string) (script string) {
-	if !t.alpha {
+func (t *task) writeArtifacts(c chooser, step string, container object, isAction bool) (script string) {
+	if !t.allowsArtifacts(t.inRun && !isAction) {
 		return ""
 	}
-	for _, owner := range c.at("artifacts").some(25, "step.artifacts", "artifacts") {
+	for _, owner := range c.at("artifacts").some(40, "step.artifacts", "artifacts") {
 		c := c.at("artifacts").at(owner)
 		values := fmt.Sprintf(`[{"uri":"pkg:%s/%s","digest":{"sha256":"%064x"}}]`, step, pick(c, "uri", "x", "a?b=c&d", otherScript), c.hash("digest"))
-		script += fmt.Sprintf(`echo '{"inputs":[{"name":"in","values":%s}],"outputs":[{"name":"out","buildOutput":%t,"values":%[1]s}]}' >$(%[3]s.path)`+"\n",
-			values, c.chance("buildOutput", 50), owner)
+		// Mark an output only with subject: Tekton and Millrace differ on its earlier name, buildOutput.
+		script += fmt.Sprintf(`echo '{"inputs":[{"name":"in","values":%s}],"outputs":[{"name":"out","subject":%t,"values":%[1]s}]}' >$(%[3]s.path)`+"\n",
+			values, c.chance("subject", 50), owner)
+		if c.chance("declared", 65) {
+			t.declareArtifact(c, container, owner == "step.artifacts")
+		}
 		if owner == "step.artifacts" {
 			t.stepResults = append(t.stepResults, variable{name: "steps." + step + "." + pick(c, "side", "outputs.out", "inputs.in"), kind: stringType})
 		} else {
@@ -179,6 +197,15 @@ func (t *task) writeArtifacts(c chooser, step string) (script string) {
 		}
 	}
 	return script
+}
+
+// declareArtifact declares the output "out" in a step or StepAction, or in the task.
+func (t *task) declareArtifact(c chooser, container object, ofStep bool) {
+	output, owner := object{"name": "out", "type": pick(c, "type", "reference", "content")}, container
+	if !ofStep {
+		output["subject"], owner = c.chance("subject", 50), t.spec
+	}
+	owner["artifacts"] = object{"outputs": []any{output}}
 }
 
 func isArtifact(v variable) bool { return strings.Contains(v.name, "puts") }

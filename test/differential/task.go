@@ -11,6 +11,7 @@ type task struct {
 	hasWorkspace bool
 	retries      bool
 	mayFail      bool
+	inRun        bool // the spec is embedded in the run itself, and not in a Task or Pipeline
 
 	spec          object
 	results       []variable // the Task's results, by bare name such as "a" instead of "tasks.build.results.a"
@@ -50,8 +51,17 @@ func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 		}
 		t.spec["stepTemplate"] = template
 	}
+	// Shorten a result only if no step can fail before that: Tekton and Millrace differ if a result stays too large.
+	shortens := !t.mayFail && !t.retries && c.chance("shortened", 12)
+	if shortens {
+		t.spec.add("results", object{"name": "draft"})
+		t.spec.add("steps", object{"name": "long", "image": image, "script": "printf %2048s x >$(results.draft.path); chmod 666 $(results.draft.path)"})
+	}
 	for _, name := range c.atLeastOne(60, "s1", "s2", "s3") {
 		t.spec.add("steps", t.step(c.at(name), name))
+	}
+	if shortens {
+		t.spec.add("steps", object{"name": "shorten", "image": image, "script": pick(c, "shorten", "printf short >", ": >") + "$(results.draft.path)"})
 	}
 }
 
@@ -75,10 +85,10 @@ func (t *task) addTo(caller object, embedded bool) {
 }
 
 func (g *generator) taskRun(c chooser) {
-	run, embedded := object{}, !c.chance("ref", 40)
+	run, embedded := object{}, g.embeds(c, 40)
 	p := g.params(c, forAll(literalScope()), embedded)
 	run.add("params", p.passed...)
-	t := &task{generator: g, name: "t", scope: literalScope().with(p.variables...), mayFail: c.chance("mayFail", 10)}
+	t := &task{generator: g, name: "t", scope: literalScope().with(p.variables...), mayFail: c.chance("mayFail", 10), inRun: embedded}
 	if t.hasWorkspace = c.chance("workspace", 40) || g.claims; t.hasWorkspace {
 		binding, _ := g.workspaceBinding(c, t.scope.has("params.cfg"))
 		run.add("workspaces", binding)

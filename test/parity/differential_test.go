@@ -39,14 +39,19 @@ func TestDifferential(t *testing.T) {
 	if *reference == "" {
 		t.Skip("run make differential")
 	}
-	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != ""}
+	options := differential.Options{Profile: selectedProfile(t), PipelinesOnly: *prestart, GenerateName: *cli != "", NamespaceSettings: !*onlyPromises}
 	sides := [2]cluster{connect(t, *reference), newClient(t)}
 	sides[1].cli = *cli
 	// This label assigns a namespace's runs to Millrace. So one cluster with both Tekton and Millrace can serve as both sides of the comparison.
 	sides[1].namespaceLabels = map[string]string{crds.LabelEngine: crds.EngineMillrace}
-	for _, side := range sides {
-		setFeatureFlags(t, side, options.Profile.FeatureFlags())
+	flags := map[string]string{}
+	maps.Copy(flags, options.Profile.FeatureFlags())
+	if options.NamespaceSettings {
+		flags["per-namespace-configuration"] = "true"
 	}
+	setFeatureFlags(t, sides[1], flags)
+	flags["set-security-context"] = "false" // otherwise Tekton cannot start a pod whose template has runAsUser: 0
+	setFeatureFlags(t, sides[0], flags)
 	check(t, os.MkdirAll(*outDir, 0o755))
 	var mu sync.Mutex
 	counts := map[string]int{}
@@ -140,7 +145,7 @@ func compare(t *testing.T, sides [2]cluster, input differential.Input) compariso
 func checkLint(t *testing.T, input differential.Input, got map[string]any, hasRightValues bool) string {
 	t.Helper()
 	alpha := selectedProfile(t) == differential.Alpha
-	config := lint.Config{Strict: true, Admission: validation.Options{Alpha: alpha, Artifacts: alpha, ParamEnum: alpha, CEL: alpha}}
+	config := lint.Config{Strict: true, Admission: validation.Options{Alpha: alpha, Artifacts: alpha || input.EnablesArtifacts, ParamEnum: alpha, CEL: alpha}}
 	in, err := lint.Load([]string{"-"}, bytes.NewReader(input.YAML), config)
 	check(t, err)
 	errs := slices.DeleteFunc(in.Report.Findings, func(f lint.Finding) bool { return f.Severity != lint.Error })

@@ -154,6 +154,9 @@ func (e *execution) createObject(t *testing.T, object *unstructured.Unstructured
 	if err == nil && (isRunKind(kind.Kind) || e.client.customRuns && kind.Kind == crds.KindCustomRun) {
 		e.created = append(e.created, createdRun{path, kind.Kind, created.GetName()})
 	}
+	if err == nil && kind.Kind == "ConfigMap" {
+		e.client.awaitNamespaceSettings(t, e.namespace, object.GetName())
+	}
 	if err == nil && kind.Kind == "LimitRange" {
 		testcluster.Eventually(t, *timeout, "the controller to cache the LimitRange", func() bool { return !e.client.limitRangesAreStale(t) })
 	}

@@ -3,6 +3,7 @@
 package parity
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"flag"
@@ -33,7 +34,8 @@ func selectedProfile(t *testing.T) differential.Profile {
 const needsFlags = `{"apiVersion": "tekton.dev/v1", "kind": "Task", "metadata": {"name": "probe"},
 	"spec": {"params": [{"name": "p", "enum": ["a"]}], "steps": [{"image": "busybox", "script": "echo $(step.artifacts.path)"}]}}`
 
-// setFeatureFlags sets flags in the feature-flags ConfigMap, and restores the old values when the test ends. Both times, it waits for the webhook to load them.
+// setFeatureFlags sets flags in the feature-flags ConfigMap, and restores the old values when the test ends. Both times, it waits for the webhook
+// to load the alpha flags, if they are among them.
 func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
 	t.Helper()
 	if len(flags) == 0 {
@@ -63,7 +65,24 @@ func setFeatureFlags(t *testing.T, c cluster, flags map[string]string) {
 	}
 	acceptedBefore := acceptsProbe(t.Context())
 	t.Cleanup(func() { patch(context.Background(), original, acceptedBefore) })
-	patch(t.Context(), flags, true)
+	patch(t.Context(), flags, acceptedBefore || flags["enable-artifacts"] == "true")
+}
+
+// awaitNamespaceSettings waits until the webhook applies a generated ConfigMap of namespace settings. It ignores other ConfigMaps.
+func (c cluster) awaitNamespaceSettings(t *testing.T, namespace, configMap string) {
+	t.Helper()
+	script := map[string]string{differential.NamespaceFlags: "echo $(step.artifacts.path)", differential.NamespaceDefaults: "true"}[configMap]
+	if script == "" {
+		return
+	}
+	probe := `{"apiVersion": "tekton.dev/v1", "kind": "TaskRun", "metadata": {"name": "probe"},
+		"spec": {"taskSpec": {"steps": [{"image": "busybox", "script": "` + script + `"}]}}}`
+	testcluster.Eventually(t, *timeout, "the webhook to load "+configMap, func() bool {
+		admitted, err := c.RESTClient().Post().AbsPath("/apis/tekton.dev/v1/namespaces", namespace, "taskruns").Param("dryRun", metav1.DryRunAll).
+			SetHeader("Content-Type", "application/json").Body([]byte(probe)).DoRaw(t.Context())
+		hasTimeout := bytes.Contains(admitted, []byte(`"timeout":"`+differential.NamespaceTimeoutMinutes+"m"))
+		return err == nil && (configMap == differential.NamespaceFlags || hasTimeout)
+	})
 }
 
 // requireWebhooks makes the API server reject a request that Millrace's webhooks do not answer, until the test ends. By default it
