@@ -158,8 +158,8 @@ func TestWorkflowScriptsPublishATaggedRelease(t *testing.T) {
 	archive := "dist/millrace_1.2.3_linux_" + runtime.GOARCH
 	c.want("tr ' ' '\\n' <$TMP/gh.args | grep ^dist/ | LC_ALL=C sort | paste -sd' '",
 		"dist/CHANGELOG-old.md dist/CHANGELOG.md dist/README.md dist/SHA256SUMS dist/example.yaml "+
-		"dist/image.tar dist/kustomization.yaml dist/millrace-1.2.3.tgz dist/millrace.schema.json "+archive+".cdx.json "+archive+".tar.gz "+
-		"dist/release.yaml dist/schemas.tar.gz")
+			"dist/image.tar dist/kustomization.yaml dist/millrace-1.2.3.tgz dist/millrace.schema.json "+archive+".cdx.json "+archive+".tar.gz "+
+			"dist/release.yaml dist/schemas.tar.gz")
 	c.want("sed 's, dist/.*,,' $TMP/gh.args", "release create v1.2.3 --repo git.example/Acme/CI-Engine --verify-tag --title Millrace 1.2.3 --notes-file -")
 	c.want("grep -c 'helm install millrace oci://"+chart+" --version 1.2.3 ' $TMP/gh.notes", "1")
 	c.wantFailure("hack/publish.sh push", "already published")
