@@ -165,7 +165,7 @@ func (sub *resultSubstituter) splitTextAndValues(t resultTemplate) ([]string, er
 	return parts, nil
 }
 
-// resolveRef returns the result that ref names, or the array element or object key that it selects.
+// resolveRef returns the unchanged text of the result that ref names, or the array element or object key that it selects.
 func (sub *resultSubstituter) resolveRef(ref string) (string, error) {
 	if sub.hitMissingResult {
 		return formatAsVariable(ref), nil
@@ -177,7 +177,7 @@ func (sub *resultSubstituter) resolveRef(ref string) (string, error) {
 	_, key := splitResultKey(ref)
 	switch key {
 	case "":
-		return unquote(raw), nil
+		return string(raw), nil
 	case "*":
 		return "", fmt.Errorf("result %s: an array can only be a whole element of command or args", ref)
 	}
@@ -196,15 +196,6 @@ func (sub *resultSubstituter) resolveRef(ref string) (string, error) {
 		return "", fmt.Errorf("result %s is not a JSON object of strings; put numbers and booleans in quotes", ref)
 	}
 	return object[key], nil
-}
-
-// unquote decodes a JSON string, and returns anything else unchanged.
-func unquote(raw []byte) string {
-	var text string
-	if json.Unmarshal(raw, &text) != nil {
-		return string(raw)
-	}
-	return text
 }
 
 func parseArray(ref string, raw []byte) ([]string, error) {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -21,6 +22,20 @@ func TestStepResultsAreSubstituted(t *testing.T) {
 		"<$(m=step-0/text)>", "$(m=step-0/list[*])", "$(m=step-0/list[1])$(m=step-0/object[url])", "last")
 	c.wantExit(0)
 	equal(t, "arguments", c.stdout.String(), "<foo>\na b\n$(x)\n$(x)example.com\nlast\nis foo\n")
+}
+
+func TestResultWithoutAnIndexOrKeyIsTheFilesText(t *testing.T) {
+	for _, text := range []string{`"v1.2"`, `"a\tb"` + "\n", "null", "1.50", "[]", "{}", ` ["a"]`, `{"k":"v"}`} {
+		p := newPod(t)
+		t.Setenv("TEXT", text)
+		p.writeResults(`printf %s "$TEXT" >r`)
+		const ref = "$(m=step-0/r)"
+		t.Setenv("RESULT", ref)
+		quoted := strconv.Quote(text)
+		when := `[{"input":"` + ref + `","operator":"in","values":[` + quoted + `]},{"input":` + quoted + `,"operator":"in","values":["` + ref + `"]}]`
+		c := p.step([]string{"-marker", "m", "-env", "RESULT", "-when", when}, "sh", "-c", `printf '%s|%s' "$0" "$RESULT"`, ref)
+		equal(t, "output", c.wantExit(0).stdout.String(), text+"|"+text)
+	}
 }
 
 // The result's JSON type decides whether [0] is an array index or an object key.
