@@ -34,7 +34,9 @@
 //     including a trailing newline, except that invalid UTF-8 becomes U+FFFD.
 //  9. The termination message is limited to -max_message bytes (default 4096). Oversized results fail
 //     the step, even with -on_error continue, and are named, never truncated. The kubelet keeps only
-//     12 KiB per pod, so a pod with more than three containers needs a lower limit.
+//     12 KiB per pod, so a pod with more than three containers needs a lower limit. If another step will run,
+//     a task result that does not fit is left for it instead, if the result has at most 4096 bytes or is in -later_results.
+//     The entry Outdated names the results for which an earlier step's report is then no longer valid.
 //  10. A command may write declared results to the termination message, but no internal entries.
 //  11. The command runs at the path of the container's working directory, which is recreated if an
 //     earlier step deleted it. `entrypoint mkdir` creates such directories, writable by every user.

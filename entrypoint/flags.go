@@ -18,6 +18,7 @@ import (
 // A stepRunner runs one Tekton step, as configured by the entrypoint's flags.
 type stepRunner struct {
 	podLayout
+	index    int    // the step's position in stepContainers
 	linksDir string // writable mount of this container's /tekton/steps
 
 	waitFiles      []string // files that must all exist before the command starts
@@ -31,8 +32,10 @@ type stepRunner struct {
 	resultNames           []string          // names of files in resultsDir
 	stepResultNames       []string          // names of files in metadataDir/results
 	optionalResultNames   []string          // step results that the termination message may leave out
+	laterResultNames      []string          // task results whose files a later step names
 	workspaceDirs         []string          // directories that a result may link into
 	inheritedResultValues map[string]string // task results that earlier steps reported
+	postponedResults      []sizedResult     // task results that earlier steps had no room for
 	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
 
 	continueOnError    bool          // the next step runs after the command fails
@@ -101,6 +104,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&s.resultNames))
 	f.Func("step_results", "comma-separated `names` of the step's results", commaListFlag(&s.stepResultNames))
 	f.Func("optional_results", "comma-separated `names` of the step's results that are reported only if they fit", commaListFlag(&s.optionalResultNames))
+	f.Func("later_results", "comma-separated `names` of the task's results that a later step may shorten", commaListFlag(&s.laterResultNames))
 	f.StringVar(&onError, "on_error", "stopAndFail", "what to do if the command fails: continue, continueAndFail or stopAndFail")
 	f.DurationVar(&s.timeout, "timeout", 0, "how long the command may run")
 	f.IntVar(&s.maxMessageBytes, "max_message", maxMessageBytes, "the kubelet's size limit for the termination message, in `bytes`")

@@ -15,7 +15,7 @@ const (
 	statusDir           = "status"   // holds exitCode, results/ and artifacts/
 	postFileName        = "out"      // exists once the step has finished
 	startedFile         = "started"  // exists once the step's container has started
-	reportedResultsFile = "reported" // lists the task results that the step reported
+	reportedResultsFile = "reported" // holds a resultRecord
 
 	credentialCopiesFile = "home-files" // lists the credential files that the entrypoint copied to HOME
 )
@@ -66,6 +66,7 @@ func (s *stepRunner) applyDefaultPaths(index int) {
 	if index > 0 && len(s.waitFiles) == 0 {
 		s.waitFiles = []string{s.stepPath(index-1, postFileName)}
 	}
+	s.index = index
 	s.postFile = s.stepPath(index, postFileName)
 	s.metadataDir = s.stepPath(index, statusDir)
 	s.workspaceDirs = slices.Insert(s.workspaceDirs, 0, workspaceDir)

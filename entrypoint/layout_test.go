@@ -109,9 +109,9 @@ func TestTerminationMessageRecordsASignalThatTheCommandTrapped(t *testing.T) {
 
 func TestStepResultsAreParsedAsInTekton(t *testing.T) {
 	for _, tc := range []struct{ content, ref, want string }{
-		{`"a\u0041"`, "r", "aA"},
+		{`"a\u0041"`, "r", `"a\u0041"`},
 		{"1.50\n", "r", "1.50\n"},
-		{"null", "r", ""},
+		{"null", "r", "null"},
 		{"[]", "r[*]", ""},
 		{`{"k":"v"}`, "r[other]", ""},
 		{"", "unwritten", "$(steps.0.results.unwritten)"},

@@ -50,27 +50,16 @@ type messageEntry struct {
 	Type  entryType `json:"type"`
 }
 
-// messageTooLargeError lists the results that do not fit. Its first line matches Tekton's error.
-type messageTooLargeError struct {
-	limit       int
-	resultSizes []string
-}
-
-func (e *messageTooLargeError) Error() string {
-	return fmt.Sprintf("Termination message is above max allowed size %d, caused by large task result.\n"+
-		"entrypoint: result %s", e.limit, strings.Join(e.resultSizes, ", "))
-}
-
 // writeMessage writes the termination message. If results are unreadable or too large, it writes an
 // error entry instead of them.
-func (s stepRunner) writeMessage(exit stepExit) error {
+func (s *stepRunner) writeMessage(exit stepExit) error {
 	status := exit.statusEntries(s.continueOnError)
-	if !exit.commandRan {
-		return s.writeEntries(s.withOptionalEntry(status, "Writes", exit.writes), false)
-	}
-	all, err := s.withResultEntries(status)
+	all, unreported, err := s.withResultEntries(status, exit)
 	if err != nil {
-		return errors.Join(err, s.writeEntries(s.withErrorEntry(status, err), false))
+		return errors.Join(err, s.writeEntries(s.withErrorEntry(s.withOutdatedEntry(status, unreported), err, exit), false))
+	}
+	if !exit.commandRan {
+		return errors.Join(s.writeEntries(s.withOptionalEntry(all, "Writes", exit.writes), false), s.saveReportedResults(all, unreported))
 	}
 	all = s.withSecretMarks(all, exit.secretMarks)
 	// The report is left out if it would take the room of a result.
@@ -82,14 +71,14 @@ func (s stepRunner) writeMessage(exit stepExit) error {
 	}
 	all = s.withOptionalEntry(s.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
 	all = s.withOptionalEntry(all, "UnusedCaches", strings.Join(exit.unusedCaches, " "))
-	return errors.Join(s.writeEntries(all, exit.hasSecrets), s.saveReportedResults(all))
+	return errors.Join(s.writeEntries(all, exit.hasSecrets), s.saveReportedResults(all, unreported))
 }
 
 // podMessageBytes is what the kubelet divides among the termination messages of a pod's containers.
 const podMessageBytes = 12 << 10
 
 // withSecretMarks appends the marks, unless that could decide whether the message fits, with any number of injected containers.
-func (s stepRunner) withSecretMarks(entries []messageEntry, marks string) []messageEntry {
+func (s *stepRunner) withSecretMarks(entries []messageEntry, marks string) []messageEntry {
 	if marks == "" {
 		return entries
 	}
@@ -104,7 +93,7 @@ func (s stepRunner) withSecretMarks(entries []messageEntry, marks string) []mess
 
 // withOptionalEntry appends an internal entry only if the message is sure to stay whole. -max_message does not count the containers
 // that a webhook injects.
-func (s stepRunner) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
+func (s *stepRunner) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
 	const injectedContainers = 3
 	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
 	if value == "" || len(encodeJSON(more)) > podMessageBytes/(podMessageBytes/s.maxMessageBytes+injectedContainers) {
@@ -115,10 +104,13 @@ func (s stepRunner) withOptionalEntry(entries []messageEntry, key, value string)
 
 // withErrorEntry appends an entry that explains why results are missing. It truncates the text to
 // fit.
-func (s stepRunner) withErrorEntry(statusEntries []messageEntry, err error) []messageEntry {
+func (s *stepRunner) withErrorEntry(statusEntries []messageEntry, err error, exit stepExit) []messageEntry {
 	key, text := "ResultError", err.Error()
 	if large, ok := errors.AsType[*messageTooLargeError](err); ok {
-		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", strings.Join(large.resultSizes, ", "), large.limit)
+		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", large.sizes(), large.limit)
+		if !s.allowsNextStep(exit) {
+			text += ", and the step has also failed by itself"
+		}
 	}
 	for ; text != ""; text = text[:len(text)*9/10] {
 		if all := append(slices.Clip(statusEntries), messageEntry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessageBytes {
@@ -128,37 +120,37 @@ func (s stepRunner) withErrorEntry(statusEntries []messageEntry, err error) []me
 	return statusEntries
 }
 
-func (s stepRunner) withResultEntries(statusEntries []messageEntry) ([]messageEntry, error) {
-	if s.resultsInSidecar {
-		return statusEntries, s.copyLinkedResults()
+// withResultEntries adds the results to the message's entries. It also returns the task results whose values it leaves out.
+func (s *stepRunner) withResultEntries(statusEntries []messageEntry, exit stepExit) ([]messageEntry, []sizedResult, error) {
+	if !exit.commandRan && len(s.postponedResults) == 0 {
+		return statusEntries, nil, nil
 	}
-	results, err := s.readResults()
+	if !exit.commandRan {
+		return s.fitResults(statusEntries, nil, s.postponedResults, exit)
+	}
+	fromFiles, unread, err := s.readResults()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	all := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), results, statusEntries))
-	for len(s.encodeMessage(all)) > max(s.maxMessageBytes, s.maxOverflowBytes) {
-		largest := -1
-		for i := range all {
-			if s.isOptionalResult(all[i].Type, all[i].Key) && (largest < 0 || len(all[i].Value) > len(all[largest].Value)) {
-				largest = i
+	var results []messageEntry
+	if !s.resultsInSidecar {
+		written := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), fromFiles))
+		for _, file := range s.resultFiles() { // the controller infers from this order which results a truncated message has lost
+			if i := slices.IndexFunc(written, func(e messageEntry) bool { return e.Key == file.name && e.Type == file.kind }); i >= 0 {
+				results = append(results, written[i])
 			}
 		}
-		if largest < 0 {
-			return nil, s.tooLargeError(all)
-		}
-		all = append(all[:largest], all[largest+1:]...)
 	}
-	return all, nil
+	return s.fitResults(slices.Concat(results, statusEntries), fromFiles, unread, exit)
 }
 
 // isOptionalResult reports whether only later steps need a result. They read its file, so the message may leave it out.
-func (s stepRunner) isOptionalResult(kind entryType, name string) bool {
+func (s *stepRunner) isOptionalResult(kind entryType, name string) bool {
 	return kind == stepResultEntry && slices.Contains(s.optionalResultNames, name)
 }
 
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
-func (s stepRunner) encodeMessage(entries []messageEntry) []byte {
+func (s *stepRunner) encodeMessage(entries []messageEntry) []byte {
 	plain := encodeJSON(entries)
 	allowed := s.compressionEnabled && len(plain) <= maxUncompressedSize || len(plain) <= s.maxOverflowBytes
 	if allowed && len(plain) > s.maxMessageBytes {
@@ -167,7 +159,7 @@ func (s stepRunner) encodeMessage(entries []messageEntry) []byte {
 	return plain
 }
 
-func (s stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error {
+func (s *stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error {
 	if s.terminationPath == "" {
 		return nil
 	}
@@ -188,7 +180,7 @@ func (s stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error 
 
 // entriesWrittenByCommand returns the declared results that the command wrote to the termination
 // message. It drops anything else with a warning.
-func (s stepRunner) entriesWrittenByCommand() []messageEntry {
+func (s *stepRunner) entriesWrittenByCommand() []messageEntry {
 	content, err := readRegularFile(s.terminationPath, maxCommandMessageBytes)
 	if len(content) == 0 {
 		return nil
@@ -202,7 +194,7 @@ func (s stepRunner) entriesWrittenByCommand() []messageEntry {
 
 // filterDeclaredResults returns the declared results in an untrusted message, and whether it kept
 // everything.
-func (s stepRunner) filterDeclaredResults(message []byte) (entries []messageEntry, keptAll bool) {
+func (s *stepRunner) filterDeclaredResults(message []byte) (entries []messageEntry, keptAll bool) {
 	var elements []json.RawMessage
 	if json.Unmarshal(message, &elements) != nil {
 		return nil, false
@@ -219,7 +211,7 @@ func (s stepRunner) filterDeclaredResults(message []byte) (entries []messageEntr
 	return entries, keptAll
 }
 
-func (s stepRunner) isDeclaredResult(e messageEntry) bool {
+func (s *stepRunner) isDeclaredResult(e messageEntry) bool {
 	switch e.Type {
 	case taskResultEntry:
 		return slices.Contains(s.resultNames, e.Key)
@@ -269,21 +261,11 @@ func dedupEntries(entries []messageEntry) []messageEntry {
 	return kept
 }
 
-func (s stepRunner) tooLargeError(entries []messageEntry) error {
-	var sizes []string
-	for _, e := range entries {
-		if e.Type != internalEntry {
-			sizes = append(sizes, describeResultSize(e.Key, int64(len(e.Value))))
-		}
-	}
-	return &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: sizes}
-}
-
-func encodeJSON(entries []messageEntry) []byte {
+func encodeJSON(value any) []byte {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false) // escaping would expand each <, > and & to six bytes
-	if err := e.Encode(entries); err != nil {
+	if err := e.Encode(value); err != nil {
 		panic(err) // strings and integers always encode
 	}
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))

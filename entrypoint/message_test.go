@@ -102,7 +102,7 @@ func TestStepResultThatIsOnlyPassedOnNeedNotFit(t *testing.T) {
 		for file, size := range map[string]int{s.resultsDir + "/task": 1, s.metadataDir + "/results/small": 1, s.metadataDir + "/results/token": c.size} {
 			must(t, os.WriteFile(file, []byte(strings.Repeat("x", size)), 0o644))
 		}
-		entries, err := s.withResultEntries(nil)
+		entries, _, err := s.withResultEntries(nil, stepExit{commandRan: true})
 		keys := make([]string, len(entries))
 		for i, e := range entries {
 			keys[i] = e.Key

@@ -22,7 +22,7 @@ func isSymlink(file string) bool {
 
 // resolveLink follows file if it is a symlink. The target must be in a workspace or be another
 // result.
-func (s stepRunner) resolveLink(file string) (string, error) {
+func (s *stepRunner) resolveLink(file string) (string, error) {
 	if !isSymlink(file) {
 		return file, nil
 	}
@@ -42,7 +42,7 @@ func (s stepRunner) resolveLink(file string) (string, error) {
 }
 
 // readResultFile reads a result, which may be a symlink into a workspace.
-func (s stepRunner) readResultFile(file string, symlinkCheckDepth int) ([]byte, int64, error) {
+func (s *stepRunner) readResultFile(file string, symlinkCheckDepth int) ([]byte, int64, error) {
 	target, err := s.resolveLink(file)
 	if err != nil {
 		return nil, 0, err
@@ -50,26 +50,36 @@ func (s stepRunner) readResultFile(file string, symlinkCheckDepth int) ([]byte, 
 	return readFileWithSize(target, symlinkCheckDepth, maxKubernetesObjectBytes)
 }
 
-// readInheritedResults returns the task results that earlier steps reported. This step reports only
-// results that differ, so that later termination messages do not repeat earlier results.
-func (s stepRunner) readInheritedResults() map[string]string {
-	reported := map[string]string{}
-	for i := range s.stepContainers {
-		var entries []messageEntry
-		if raw, err := readRegularFile(s.stepPath(i, reportedResultsFile), maxKubernetesObjectBytes); err != nil || json.Unmarshal(raw, &entries) != nil {
-			continue // the step has not run, or reported nothing
+// A resultRecord is the content of a step's reportedResultsFile.
+type resultRecord struct {
+	Reported  []messageEntry `json:"reported"`  // the task results in the step's termination message
+	Postponed []sizedResult  `json:"postponed"` // all that still have to be reported, including those of earlier steps
+}
+
+// readInheritedResults returns the task results that earlier steps reported, and those that the previous step postponed.
+// This step reports only results that differ, so that later termination messages do not repeat earlier results.
+func (s *stepRunner) readInheritedResults() (reported map[string]string, postponed []sizedResult) {
+	reported = map[string]string{}
+	for i := range min(s.index, len(s.stepContainers)) {
+		var record resultRecord
+		if raw, err := readRegularFile(s.stepPath(i, reportedResultsFile), maxKubernetesObjectBytes); err == nil {
+			_ = json.Unmarshal(raw, &record) // without a record, the results are reported again
 		}
-		for _, e := range entries {
+		for _, e := range record.Reported {
 			reported[e.Key] = e.Value
 		}
+		for _, r := range record.Postponed {
+			delete(reported, r.Name)
+		}
+		postponed = record.Postponed
 	}
-	return reported
+	return reported, postponed
 }
 
 // readLinkedResults reads the task results that are already symlinks before the command runs.
 // Another container made these links, possibly to expose this step's private files, so
 // readResultIfChanged rejects a link whose content the command did not change.
-func (s stepRunner) readLinkedResults() map[string]string {
+func (s *stepRunner) readLinkedResults() map[string]string {
 	values := map[string]string{}
 	for _, file := range s.resultFiles() {
 		if file.kind.isTaskLevel() && isSymlink(file.path) {
@@ -91,12 +101,12 @@ func asUTF8(content []byte) string {
 }
 
 // saveReportedResults records this step's task results in a file, which later steps read.
-func (s stepRunner) saveReportedResults(entries []messageEntry) error {
+func (s *stepRunner) saveReportedResults(entries []messageEntry, postponed []sizedResult) error {
 	entries = slices.DeleteFunc(slices.Clone(entries), func(e messageEntry) bool { return !e.Type.isTaskLevel() })
-	if len(s.stepContainers) == 0 || len(entries) == 0 {
+	if len(s.stepContainers) == 0 || len(entries)+len(postponed) == 0 {
 		return nil
 	}
-	return overwriteFile(s.runDirPath(reportedResultsFile), string(encodeJSON(entries)))
+	return overwriteFile(s.runDirPath(reportedResultsFile), string(encodeJSON(resultRecord{Reported: entries, Postponed: postponed})))
 }
 
 type resultFile struct {
@@ -106,7 +116,7 @@ type resultFile struct {
 	kind              entryType
 }
 
-func (s stepRunner) resultFiles() []resultFile {
+func (s *stepRunner) resultFiles() []resultFile {
 	files := make([]resultFile, 0, len(s.resultNames)+len(s.stepResultNames))
 	for _, name := range s.resultNames {
 		files = append(files, resultFile{name, filepath.Join(s.resultsDir, name), 1, taskResultEntry})
@@ -128,7 +138,7 @@ func (e unreadableResultError) Error() string {
 
 // readResultIfChanged reads a result. changed is false if the result is absent, or if an earlier
 // step has reported the same value.
-func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed bool, err error) {
+func (s *stepRunner) readResultIfChanged(file resultFile) (value string, changed bool, err error) {
 	old, inherited := s.inheritedResultValues[file.name]
 	inherited = inherited && file.kind.isTaskLevel()
 	content, size, err := s.readResultFile(file.path, file.symlinkCheckDepth)
@@ -136,7 +146,7 @@ func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed 
 	case errors.Is(err, fs.ErrNotExist), inherited && errors.Is(err, fs.ErrPermission), errors.Is(err, errTooLarge) && s.isOptionalResult(file.kind, file.name):
 		return "", false, nil
 	case errors.Is(err, errTooLarge):
-		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, resultSizes: []string{describeResultSize(file.name, size)}}
+		return "", false, &messageTooLargeError{limit: s.maxMessageBytes, results: []sizedResult{{Name: file.name, Size: size}}}
 	case err != nil:
 		return "", false, unreadableResultError{file.name, err}
 	}
@@ -153,38 +163,32 @@ func (s stepRunner) readResultIfChanged(file resultFile) (value string, changed 
 	return value, true, nil
 }
 
-func describeResultSize(name string, size int64) string {
-	return fmt.Sprintf("%q has %d bytes", name, size)
-}
-
-func (s stepRunner) readResults() ([]messageEntry, error) {
-	var entries []messageEntry
-	for _, file := range s.resultFiles() {
-		value, changed, err := s.readResultIfChanged(file)
-		if err != nil {
-			return nil, err
-		}
-		if changed {
-			entries = append(entries, messageEntry{Key: file.name, Value: value, Type: file.kind})
-		}
-	}
-	return entries, nil
-}
-
-// copyLinkedResults replaces symlinked results with copies. The results sidecar mounts no
+// readResults returns the results that have changed, and the oversized task results that this step cannot read whole.
+//
+// If the results sidecar reports the results, readResults only replaces symlinked ones with copies. That sidecar mounts no
 // workspace, so it could not follow the links.
-func (s stepRunner) copyLinkedResults() error {
+func (s *stepRunner) readResults() (entries []messageEntry, unread []sizedResult, _ error) {
 	for _, file := range s.resultFiles() {
-		if !isSymlink(file.path) {
+		if s.resultsInSidecar && !isSymlink(file.path) {
 			continue
 		}
 		value, changed, err := s.readResultIfChanged(file)
-		if changed {
-			err = errors.Join(os.Remove(file.path), writeNewFile(file.path, value, 0o644))
-		}
-		if err != nil {
-			return err
+		large, isLarge := errors.AsType[*messageTooLargeError](err)
+		earlier, isPostponed := s.isStillPostponed(file)
+		switch {
+		case isLarge && file.kind.isTaskLevel():
+			unread = append(unread, large.results...)
+		case isPostponed && !changed: // this step lacks the permission or the workspace to read it
+			unread = append(unread, earlier)
+		case err != nil:
+			return nil, nil, err
+		case changed && s.resultsInSidecar:
+			if err := errors.Join(os.Remove(file.path), writeNewFile(file.path, value, 0o644)); err != nil {
+				return nil, nil, err
+			}
+		case changed:
+			entries = append(entries, messageEntry{Key: file.name, Value: value, Type: file.kind})
 		}
 	}
-	return nil
+	return entries, unread, nil
 }

@@ -61,7 +61,8 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(s.stopMasking(filter, exitForWaitError(err)))
 	}
-	s.inheritedResultValues, s.symlinkedResultValues = s.readInheritedResults(), s.readLinkedResults()
+	s.inheritedResultValues, s.postponedResults = s.readInheritedResults()
+	s.symlinkedResultValues = s.readLinkedResults()
 	earliestExit := time.Now().Add(s.minLifetime)
 	checkEdits := edits.Check(s.edits)
 	exit := s.stopMasking(filter, s.runWithBreakpoints(signals))
@@ -139,10 +140,15 @@ func (s stepRunner) createStepFiles() error {
 	return writeNewFile(s.scriptFile, s.scriptText(), 0o755)
 }
 
+// allowsNextStep reports whether the command's outcome lets the next step run.
+func (s stepRunner) allowsNextStep(exit stepExit) bool {
+	return exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
+}
+
 // recordExit writes the termination message, the exit code and, last, the post file that starts the
 // next step. It returns the container's exit code.
 func (s stepRunner) recordExit(exit stepExit) int {
-	runNext := exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
+	runNext := s.allowsNextStep(exit)
 	exit.writes = s.checkWrites(exit.exitCode)
 	err := s.writeMessage(exit)
 	// An unreadable result file fails the step. The step's onError setting decides whether the next step runs, as it does after a failed command.

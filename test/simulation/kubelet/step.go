@@ -102,6 +102,7 @@ func parseFlags(args []string, env map[string]string) step {
 	f.StringVar(&results, "results", "", "")
 	f.StringVar(&own, "step_results", "", "")
 	f.String("optional_results", "", "")
+	f.String("later_results", "", "")
 	f.StringVar(&s.onError, "on_error", "stopAndFail", "")
 	f.DurationVar(&s.timeout, "timeout", 0, "")
 	f.IntVar(&s.maxBytes, "max_message", 4096, "")

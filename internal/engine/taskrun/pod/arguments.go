@@ -42,6 +42,7 @@ func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
 			args = append(args, "-workspace", EscapeDollars(dir))
 		}
 	}
+	args = append(args, b.laterResultFlags(inputs.steps[i+1:])...)
 	return append(args, b.lastingDirFlags(inputs, inputs.steps[i].Step)...)
 }
 

@@ -22,6 +22,34 @@ func hasResults(spec *crds.TaskSpec) bool {
 	return len(spec.Results) > 0 || slices.ContainsFunc(spec.Steps, func(step crds.Step) bool { return len(step.Results) > 0 })
 }
 
+// laterResultFlags tells a step which task results the later steps name, and so may shorten.
+func (b podBuilder) laterResultFlags(later []mergedStep) []string {
+	var names []string
+	for _, name := range taskResultNames(b.Spec) {
+		if slices.ContainsFunc(later, func(step mergedStep) bool { return step.mentions(crds.PathResults + "/" + name) }) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"-later_results", strings.Join(names, ",")}
+}
+
+// mentions reports whether a path occurs in the step's script, command or variables, or in the path of one of its output files.
+func (s mergedStep) mentions(path string) bool {
+	texts := slices.Concat([]string{s.Script}, s.container.Command, s.container.Args)
+	for _, variable := range s.container.Env {
+		texts = append(texts, variable.Value)
+	}
+	for _, output := range []*crds.StepOutputConfig{s.StdoutConfig, s.StderrConfig} {
+		if output != nil {
+			texts = append(texts, output.Path)
+		}
+	}
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, path) })
+}
+
 func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Container) corev1.Container {
 	wait := make([]string, 0, len(b.Spec.Steps))
 	args := []string{"results", "-steps", b.joinedStepContainerNames()}

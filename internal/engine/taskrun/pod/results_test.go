@@ -71,3 +71,19 @@ func TestPodWithHelpersLeavesRoomForInjectedContainers(t *testing.T) {
 		}
 	}
 }
+
+func TestStepIsToldWhichResultsLaterStepsName(t *testing.T) {
+	p := podOf(t, `
+taskSpec:
+  results: [{name: a}, {name: b}, {name: c}, {name: d}]
+  steps:
+  - {image: x, script: "date >/tekton/results/d"}
+  - {image: x, script: "date >/tekton/results/a"}
+  - {image: x, command: [x], env: [{name: OUT, value: /tekton/results/b}]}
+  - {image: x, command: [touch], args: [/tekton/results/c]}`)
+	for i, want := range []string{"a,b,c", "b,c", "c", ""} {
+		if got := fixture.Flag(p.Spec.Containers[i], "-later_results"); got != want {
+			t.Errorf("step %d: got %q, want %q", i, got, want)
+		}
+	}
+}

@@ -24,7 +24,7 @@ func resultReportingFailure(pod *corev1.Pod) *failure.Error {
 		}
 		switch r := parseStepReport(status.State.Terminated.Message); {
 		case r.oversizedResults != "":
-			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "%q wrote a result that is too large: %s; %s",
+			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit, "%q ended with a result that is too large: %s; %s",
 				status.Name, r.oversizedResults, largeResultAdvice)
 		case r.resultError != "":
 			return &failure.Error{Reason: crds.TaskRunReasonStepFailed, Message: ExitMessage(status) + ": " + r.resultError}
@@ -33,10 +33,10 @@ func resultReportingFailure(pod *corev1.Pod) *failure.Error {
 	return nil
 }
 
-// truncatedResultsFailure returns a failure if the kubelet truncated a step's termination message.
-// That can happen if a webhook injects containers, which lowers the size limit per container.
-func truncatedResultsFailure(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResults) *failure.Error {
-	for _, status := range stepStatuses(pod) {
+// dropTruncatedResults removes the values that a truncated termination message may have replaced, and returns a failure if any result
+// is lost. The kubelet truncates a message if a webhook injects containers, which lowers the size limit per container.
+func (raw rawResults) dropTruncatedResults(pod *corev1.Pod, spec *crds.TaskSpec) (first *failure.Error) {
+	for i, status := range stepStatuses(pod) {
 		terminated := status.State.Terminated
 		if terminated == nil {
 			continue
@@ -44,13 +44,22 @@ func truncatedResultsFailure(pod *corev1.Pod, spec *crds.TaskSpec, raw rawResult
 		if _, err := parseTerminationMessage(terminated.Message); err == nil {
 			continue
 		}
-		if names := possiblyTruncatedResults(terminated.Message, spec, status.Name, raw); len(names) > 0 {
-			return failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit,
+		names, overwritten := possiblyTruncatedResults(terminated.Message, spec, status.Name, raw)
+		for _, name := range slices.Concat(names, overwritten) {
+			if last, reported := raw.lastReportingStep[name]; reported && last < i {
+				delete(raw.taskResultValues, name)
+			}
+		}
+		if len(names) == 0 {
+			names = overwritten
+		}
+		if len(names) > 0 && first == nil {
+			first = failure.Newf(crds.TaskRunReasonResultLargerThanAllowedLimit,
 				`result "%s" is too large: the kubelet truncated the termination message of %q to %d bytes%s; %s`,
 				strings.Join(names, `", "`), status.Name, len(terminated.Message), injectedShare(pod), largeResultAdvice)
 		}
 	}
-	return nil
+	return first
 }
 
 // injectedShare names an injected sidecar as the cause of a truncated message, because the same task passes in other namespaces.
@@ -64,10 +73,10 @@ func injectedShare(pod *corev1.Pod) string {
 
 var entryKeyPattern = regexp.MustCompile(`\{"key":"([^"]+)"`)
 
-// possiblyTruncatedResults returns the names of the results that a truncated message may have lost:
-// those that it mentions, and those that no other step reported. If there are none, as can happen
-// with a compressed message, it returns all results of the task. A step result counts only if it supplies a task result.
-func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container string, raw rawResults) []string {
+// possiblyTruncatedResults returns the names of the results that a truncated message may have lost: those that it mentions, and those
+// that no other step reported. overwritten are the others, which an earlier step reported and this step may have replaced.
+// A task result counts only if no later step has reported it, and a step result only if it supplies a task result.
+func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container string, raw rawResults) (names, overwritten []string) {
 	mentioned := map[string]bool{}
 	for _, match := range entryKeyPattern.FindAllStringSubmatch(message, -1) {
 		mentioned[match[1]] = true
@@ -75,15 +84,25 @@ func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container str
 	step := findStep(spec, container)
 	// Task results precede step results, so a message that mentions a step result has mentioned all its task results.
 	mentionsAll := slices.ContainsFunc(step.Results, func(r crds.StepResult) bool { return mentioned[r.Name] })
-	var names, others []string
 	if written, _ := json.Marshal(step); strings.Contains(message+string(written), layout.ArtifactsFile) { //nolint:errchkjson // it was decoded from JSON
 		names = append(names, layout.ArtifactsFile)
 	}
+	lastMentioned := "" // the message is sorted by name, so only results that follow this one can be cut off whole
 	for _, result := range spec.Results {
-		if _, reported := raw.taskResultValues[result.Name]; result.Value == nil && (!reported && !mentionsAll || mentioned[result.Name]) {
+		if mentioned[result.Name] {
+			lastMentioned = max(lastMentioned, result.Name)
+		}
+	}
+	for _, result := range spec.Results {
+		last, reported := raw.lastReportingStep[result.Name]
+		isReplaced := reported && last > slices.Index(raw.stepContainers, container)
+		mayBeCutOff := !mentionsAll && result.Name > lastMentioned
+		switch {
+		case result.Value != nil, isReplaced:
+		case mentioned[result.Name], mayBeCutOff && !reported:
 			names = append(names, result.Name)
-		} else {
-			others = append(others, result.Name)
+		case mayBeCutOff:
+			overwritten = append(overwritten, result.Name)
 		}
 	}
 	for _, result := range step.Results {
@@ -91,10 +110,7 @@ func possiblyTruncatedResults(message string, spec *crds.TaskSpec, container str
 			names = append(names, result.Name)
 		}
 	}
-	if len(names) == 0 && !mentionsAll {
-		return others
-	}
-	return names
+	return names, overwritten
 }
 
 // HasResultsSidecar reports whether the pod has the sidecar that prints the results to its log.

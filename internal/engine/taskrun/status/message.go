@@ -120,6 +120,8 @@ type stepReport struct {
 
 	stepArtifacts, taskArtifacts string // the artifacts as JSON, exactly as the step wrote them
 
+	outdatedResults []string // the task results whose earlier values the step has replaced with ones that it could not report
+
 	receivedSignal   bool   // the container received a signal while the command ran
 	oversizedResults string // lists the results that did not fit in the termination message, with their sizes
 	edits            string // the result of edits.Check
@@ -173,6 +175,8 @@ func (r *stepReport) applyInternalEntry(e messageEntry) {
 		r.edits = e.Value
 	case "TooLarge":
 		r.oversizedResults = e.Value
+	case "Outdated":
+		r.outdatedResults = strings.Split(e.Value, ",")
 	case "ResultError":
 		r.resultError = e.Value
 	case "ExitCode":

@@ -154,6 +154,7 @@ type rawResults struct {
 
 	stepContainers     []string       // step container names, in order
 	firstReportingStep map[string]int // maps a task result's name to the index of the first step that reported it
+	lastReportingStep  map[string]int // like firstReportingStep, for the last such step
 
 	readErrors []string // error messages for the results and artifacts that could not be read
 
@@ -163,7 +164,10 @@ type rawResults struct {
 
 // readResults parses the termination messages and the results sidecar's log. It skips bad lines.
 func readResults(pod *corev1.Pod, log []byte) rawResults {
-	raw := rawResults{taskResultValues: map[string]string{}, stepResultValues: map[string]map[string]string{}, firstReportingStep: map[string]int{}}
+	raw := rawResults{
+		taskResultValues: map[string]string{}, stepResultValues: map[string]map[string]string{},
+		firstReportingStep: map[string]int{}, lastReportingStep: map[string]int{},
+	}
 	reports := map[string]stepReport{}
 	for i, status := range stepStatuses(pod) {
 		raw.stepContainers = append(raw.stepContainers, status.Name)
@@ -179,7 +183,10 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 			if _, seen := raw.taskResultValues[result.Key]; !seen {
 				raw.firstReportingStep[result.Key] = i
 			}
-			raw.taskResultValues[result.Key] = result.Value
+			raw.taskResultValues[result.Key], raw.lastReportingStep[result.Key] = result.Value, i
+		}
+		for _, name := range report.outdatedResults {
+			delete(raw.taskResultValues, name)
 		}
 		for _, result := range report.stepResults {
 			raw.setStepResult(status.Name, result.Key, result.Value)

@@ -15,13 +15,8 @@ import (
 // step's termination message.
 func reportedResults(t *testing.T, spec string, messages ...string) (ofTask, ofStep string) {
 	t.Helper()
-	pod, task := &corev1.Pod{}, fixture.TaskRun(t, spec).Spec.TaskSpec
-	for i, message := range messages {
-		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: layout.StepContainer(task.Steps[i], i)})
-		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{
-			Name: pod.Spec.Containers[i].Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}},
-		})
-	}
+	task := fixture.TaskRun(t, spec).Spec.TaskSpec
+	pod := podWithMessages(task, messages...)
 	list := func(results []crds.TaskRunResult) string {
 		pairs := make([]string, 0, len(results))
 		for _, result := range results {
@@ -31,6 +26,60 @@ func reportedResults(t *testing.T, spec string, messages ...string) (ofTask, ofS
 	}
 	found := readResults(pod, nil)
 	return list(parseTaskResults(task, found).results), list(found.addToStepStates(task, stepStates(pod, nil))[0].Results)
+}
+
+func podWithMessages(task *crds.TaskSpec, messages ...string) *corev1.Pod {
+	pod := &corev1.Pod{}
+	for i, message := range messages {
+		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: layout.StepContainer(task.Steps[i], i)})
+		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{
+			Name: pod.Spec.Containers[i].Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}},
+		})
+	}
+	return pod
+}
+
+const threeSteps = `
+taskSpec:
+  results: [{name: a}, {name: r}, {name: z}]
+  steps: [{image: x, script: x}, {image: x, script: x}, {image: x, script: x}]`
+
+func TestOutdatedResultHasNoValueUntilItIsReportedAgain(t *testing.T) {
+	const (
+		first    = `[{"key":"a","value":"1","type":1},{"key":"r","value":"old","type":1}]`
+		outdated = `[{"key":"Outdated","value":"r","type":3}]`
+	)
+	for last, want := range map[string]string{"": "a=1", `[{"key":"r","value":"new","type":1}]`: "a=1 r=new"} {
+		if got, _ := reportedResults(t, threeSteps, first, outdated, last); got != want {
+			t.Errorf("with the last message %q: got %q, want %q", last, got, want)
+		}
+	}
+}
+
+// The kubelet truncates a message that the entrypoint has accepted, if a webhook injects a container.
+func TestTruncatedResultFailsTheRunUnlessALaterStepReplacesIt(t *testing.T) {
+	const (
+		a, r, z   = `{"key":"a","value":"1","type":1}`, `{"key":"r","value":"2","type":1}`, `{"key":"z","value":"3","type":1}`
+		truncated = `[{"key":"r","value":"xxx`
+	)
+	task := fixture.TaskRun(t, threeSteps).Spec.TaskSpec
+	for name, c := range map[string]struct{ before, after, want string }{
+		"replaced":                   {before: a, after: r + "," + z, want: "a r z"},
+		"only reported before":       {before: a + "," + r, after: z, want: `a z result "r"`},
+		"another may be overwritten": {before: z, after: r, want: `r result "z"`},
+	} {
+		status, failed := WithResults(crds.TaskRunStatus{TaskSpec: task}, podWithMessages(task, "["+c.before+"]", truncated, "["+c.after+"]"), nil)
+		var got []string
+		for _, result := range status.Results {
+			got = append(got, result.Name)
+		}
+		if failed != nil && failed.Reason == crds.TaskRunReasonResultLargerThanAllowedLimit {
+			got = append(got, strings.Fields(failed.Message)[:2]...)
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got the results and the failure %q, want %q", name, got, c.want)
+		}
+	}
 }
 
 func TestResultsAreOrderedByStepAndName(t *testing.T) {
@@ -94,7 +143,8 @@ taskSpec:
 		{"step-a", "[" + cut, ""}, {"step-b", "[" + cut, "token"},
 		{"step-a", `[{"key":"own","value":"1","type":1},` + cut, "own"}, {"step-a", "tknz:AA", "own"},
 	} {
-		if got := strings.Join(possiblyTruncatedResults(c.message, spec, c.container, rawResults{}), " "); got != c.want {
+		lost, _ := possiblyTruncatedResults(c.message, spec, c.container, rawResults{})
+		if got := strings.Join(lost, " "); got != c.want {
 			t.Errorf("%s with the message %s: lost %q, want %q", c.container, c.message, got, c.want)
 		}
 	}

@@ -44,13 +44,14 @@ func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.T
 		return status, nil
 	}
 	raw := readResults(pod, log)
+	truncated := raw.dropTruncatedResults(pod, status.TaskSpec)
 	parsed := parseTaskResults(status.TaskSpec, raw)
 	status.Steps = raw.addToStepStates(status.TaskSpec, status.Steps)
 	status.Results, status.Artifacts = parsed.results, raw.artifacts
 	if len(raw.edits) > 0 {
 		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusEdits: strings.Join(raw.edits, "\n")})
 	}
-	return status, cmp.Or(truncatedResultsFailure(pod, status.TaskSpec, raw), parsed.asFailure(resultsSidecarMaxSize(pod)))
+	return status, cmp.Or(truncated, parsed.asFailure(resultsSidecarMaxSize(pod)))
 }
 
 // WithContainers returns the status with the step and sidecar states of the pod.
