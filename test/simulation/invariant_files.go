@@ -47,7 +47,7 @@ type filesCheck struct {
 
 func (k filesCheck) seeStatus(_ apiserver.Exchange, run *Run, _, after *crds.TaskRun) {
 	c, steps := after.Succeeded(), after.Status.Steps
-	allStarted := len(steps) > 0 && !slices.ContainsFunc(steps, func(s crds.StepState) bool { return !hasStarted(corev1.ContainerState(s.ContainerState)) })
+	allStarted := len(steps) > 0 && !slices.ContainsFunc(steps, func(s crds.StepState) bool { return s.ImageID == "" }) // only a started container has one
 	if n := len(run.Pods); n > 0 && run.Pods[n-1].key.Name == after.Status.PodName && (allStarted || c.Reason == string(crds.TaskRunReasonPodDeleted)) {
 		k.known[run.Pods[n-1]] = true
 	}

@@ -177,10 +177,11 @@ func firstCommandStart(tr *crds.TaskRun, attempt crds.TaskRunStatus, pod *corev1
 	}
 	switch first := attempt.Steps[0]; {
 	case first.Terminated != nil:
-		// When Tekton stops a run, it gives a step that never started the run's creation time.
+		// When the controller stops a run, a step that never started gets its end as its start. Tekton before v1.20 uses the run's creation time.
 		// A container that could not start has the Unix epoch.
 		started := first.Terminated.StartedAt
-		if started.Unix() <= 0 || first.ImageID == "" && first.Terminated.ContainerID == "" && started.Equal(&tr.CreationTimestamp) {
+		isMadeUp := started.Equal(&first.Terminated.FinishedAt) || started.Equal(&tr.CreationTimestamp)
+		if started.Unix() <= 0 || isMadeUp && first.ImageID == "" && first.Terminated.ContainerID == "" {
 			return time.Time{}
 		}
 		// The controller stopped the step while it was still waiting for the sidecars.

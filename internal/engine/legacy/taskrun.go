@@ -68,7 +68,13 @@ func completedItsPush(attempt crds.TaskRunStatus, condition crds.Condition) bool
 
 // startedItsSteps reports whether any step may have run its command. Commands run only after all step containers have started.
 func startedItsSteps(attempt crds.TaskRunStatus, condition crds.Condition) bool {
-	started := func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.StartedAt.Unix() > 0 }
+	started := func(s crds.StepState) bool {
+		t := s.Terminated
+		if t == nil || t.StartedAt.Unix() <= 0 {
+			return false
+		}
+		return s.ImageID != "" || t.ContainerID != "" || !t.StartedAt.Equal(&t.FinishedAt) // the controller gives a waiting step its end as its start
+	}
 	switch crds.TaskRunReason(condition.Reason) {
 	case crds.TaskRunReasonPodDeleted:
 		return true

@@ -121,20 +121,22 @@ func terminationReason(containerReason string, report stepReport) string {
 }
 
 // TerminateSteps marks unfinished steps as terminated, with reason Skipped if a step has failed.
+// A step that never began starts at finishedAt. Its container may have been running, but only to wait for the earlier steps.
 func TerminateSteps(states []crds.StepState, reason string, finishedAt metav1.Time) []crds.StepState {
 	terminationReason := reason
 	if reason == string(crds.TaskRunReasonStepFailed) || reason == string(crds.TaskRunReasonStepOOM) {
 		terminationReason = "Skipped"
 	}
-	updated := slices.Clone(states)
+	updated, mayHaveBegun := slices.Clone(states), terminationReason != "Skipped"
 	for i, state := range updated {
 		if state.Terminated != nil {
 			continue
 		}
-		terminated := corev1.ContainerStateTerminated{ExitCode: 1, Reason: reason, FinishedAt: finishedAt}
-		if state.Running != nil {
+		terminated := corev1.ContainerStateTerminated{ExitCode: 1, Reason: reason, StartedAt: finishedAt, FinishedAt: finishedAt}
+		if state.Running != nil && mayHaveBegun {
 			terminated.StartedAt = state.Running.StartedAt
 		}
+		mayHaveBegun = false
 		updated[i].ContainerState = crds.ContainerState{Terminated: &terminated}
 		updated[i].TerminationReason = terminationReason
 	}

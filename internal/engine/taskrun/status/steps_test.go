@@ -1,10 +1,13 @@
 package status
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/test/util/fixture"
@@ -59,5 +62,30 @@ func TestStepResultsAreKeptIfTheCachedPodIsStale(t *testing.T) {
 	old := view(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, ended)
 	if len(old) != 1 || len(old[0].Results) != 1 || old[0].Results[0].Value.StringVal != "v" || old[0].Terminated == nil {
 		t.Errorf("it was %+v, and is %+v", ended, old)
+	}
+}
+
+func TestStoppedStepThatNeverBeganHasNoDuration(t *testing.T) {
+	start, end := metav1.Unix(100, 0), metav1.Unix(160, 0)
+	done := crds.StepState{Terminated: &corev1.ContainerStateTerminated{StartedAt: start, FinishedAt: metav1.Unix(101, 0)}}
+	running := crds.StepState{Running: &corev1.ContainerStateRunning{StartedAt: start}}
+	waiting := crds.StepState{Waiting: &corev1.ContainerStateWaiting{}}
+	for _, c := range []struct {
+		reason crds.TaskRunReason
+		steps  []crds.StepState
+		want   []time.Duration
+	}{
+		{reason: crds.TaskRunReasonCancelled, steps: []crds.StepState{done, running, running}, want: []time.Duration{time.Second, time.Minute, 0}},
+		{reason: crds.TaskRunReasonTimedOut, steps: []crds.StepState{running, running, waiting}, want: []time.Duration{time.Minute, 0, 0}},
+		{reason: crds.TaskRunReasonTimedOut, steps: []crds.StepState{waiting, running}, want: []time.Duration{0, 0}},
+		{reason: crds.TaskRunReasonStepOOM, steps: []crds.StepState{done, running}, want: []time.Duration{time.Second, 0}},
+	} {
+		var got []time.Duration
+		for _, step := range TerminateSteps(c.steps, string(c.reason), end) {
+			got = append(got, step.Terminated.FinishedAt.Sub(step.Terminated.StartedAt.Time))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got the durations %v, want %v", c.reason, got, c.want)
+		}
 	}
 }
