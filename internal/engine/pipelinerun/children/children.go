@@ -264,11 +264,11 @@ func (b *Builder) childMetadata(req Request, override crds.PipelineTaskRunSpec, 
 	}
 }
 
-// inherit copies the run's labels and annotations. A task has its own concurrency settings.
+// inherit copies the run's labels and annotations. A task has its own concurrency settings, and only the run cleans up its PVCs.
 func (b *Builder) inherit(labels, annotations map[string]string) {
 	maps.Copy(labels, b.scope.Run.Labels)
 	for name, value := range b.scope.Run.Annotations {
-		if !strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) {
+		if !strings.HasPrefix(name, crds.AnnotationConcurrencyPrefix) && name != crds.AnnotationAutoCleanupPVC {
 			annotations[name] = value
 		}
 	}
