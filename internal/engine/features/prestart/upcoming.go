@@ -11,7 +11,6 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/variables"
 )
 
@@ -63,10 +62,10 @@ func predictTaskRuns(p *planner.Planner, t upcomingTask, limit int) (upcoming []
 	} else if f != nil {
 		return nil, ""
 	}
+	names := p.DAG.ChildNames(t.Task, len(combinations))
 	for i, combination := range combinations[:min(limit, t.MaxChildren, len(combinations))] {
-		name := runinfo.ChildName(p.Run, t.Name, i, len(combinations))
 		run, err := p.ChildBuilder.TaskRun(children.Request{
-			Task: t.Node, Name: name, Combination: combination, IgnoreFailure: t.IgnoresFailure(), Results: p.DAG.Results,
+			Task: t.Node, Name: names[i], Combination: combination, IgnoreFailure: t.IgnoresFailure(), Results: p.DAG.Results,
 		})
 		switch {
 		case err != nil || p.DAG.Scope.Vars.Overspent() != nil:

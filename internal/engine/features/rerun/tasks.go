@@ -32,7 +32,19 @@ func loadRerun(d *dag.DAG) *failure.Failure {
 	}
 	d.Notes.Put(stored)
 	d.Earlier, d.Results = resultsOf(stored), maps.Clone(d.Results) // clone Results, because the results of reused children are added to it
+	keepNumbers(d, stored)
 	return nil
+}
+
+// keepNumbers numbers the children of each matrix whose reused children are numbered. The names order its results, and other reused
+// tasks have relied on that order.
+func keepNumbers(d *dag.DAG, stored rerunplan.Plan) {
+	for task, reused := range stored.Reused {
+		t := d.Task(task)
+		if t != nil && len(reused) > 0 && !slices.Contains(runinfo.EntryChildNames(reused[0].PipelineRun, t.PipelineTask), reused[0].Name) {
+			t.KeepNumbers()
+		}
+	}
 }
 
 func resultsOf(stored rerunplan.Plan) map[string][][]crds.TaskRunResult {
@@ -57,6 +69,7 @@ func supplyChildren(d *dag.DAG, t *dag.Task) *failure.Failure {
 		return f
 	}
 	var matched []*dag.Child
+	names := d.ChildNames(t, len(combinations))
 	unmatched := slices.Clone(notes.Get[rerunplan.Plan](d.Notes).Reused[t.Name])
 	for i, combination := range combinations {
 		values := rerunplan.MatrixValues(t.Matrix, combination)
@@ -64,7 +77,7 @@ func supplyChildren(d *dag.DAG, t *dag.Task) *failure.Failure {
 		if j < 0 {
 			continue
 		}
-		name := runinfo.ChildName(d.Scope.Run, t.Name, i, len(combinations))
+		name := names[i]
 		done := &dag.Child{Kind: t.Kind(), Name: name, Status: corev1.ConditionTrue, Reason: unmatched[j].Reason}
 		if unmatched[j].Failed {
 			done.Status = corev1.ConditionFalse

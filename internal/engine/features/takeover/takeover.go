@@ -91,7 +91,7 @@ func overridePipelineRun(p *planner.Planner) (planner.Plan, bool) {
 	if notes.Get[tektonObjects](p.Notes) == nil || p.State != planner.Running || !legacy.IsUnsubstituted(p.Run) {
 		return planner.Plan{}, false
 	}
-	annotations := p.StartAnnotations()
+	annotations := p.StartAnnotations(p.Run.Status.PipelineSpec)
 	addTektonObjects(p, annotations)
 	return p.AddStatusAnnotations("Tekton started the run", annotations), true
 }

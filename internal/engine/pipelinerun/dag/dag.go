@@ -161,9 +161,9 @@ func (d *DAG) Start(t *Task, create CreateFunc) *failure.Failure {
 	}
 	existing := runinfo.ByName(slices.Concat(t.Runs, t.earlierRuns), func(r Run) string { return r.Name })
 	runs := make([]Run, 0, len(combinations))
-	complete := true
+	names, complete := d.ChildNames(t, len(combinations)), true
 	for i, combination := range combinations {
-		name := runinfo.ChildName(d.Scope.Run, t.Name, i, len(combinations))
+		name := names[i]
 		if t.Matrix == nil && len(t.Runs) > 0 {
 			name = t.Runs[0].Name // keep the existing child's name, which may differ from the generated one
 		}

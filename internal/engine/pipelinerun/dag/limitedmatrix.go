@@ -8,7 +8,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/matrix"
-	"millrace/internal/engine/pipelinerun/runinfo"
 )
 
 // A limitedMatrix is a task whose combinations start a few at a time, so its children do not show
@@ -172,9 +171,9 @@ func (m limitedMatrix) combinations() []combination {
 	if f != nil || d.Scope.Vars.Overspent() != nil {
 		return nil
 	}
-	combinations := make([]combination, len(all))
+	combinations, names := make([]combination, len(all)), d.ChildNames(t, len(all))
 	for i, params := range all {
-		combinations[i] = combination{runinfo.ChildName(d.Scope.Run, t.Name, i, len(all)), params}
+		combinations[i] = combination{childName: names[i], params: params}
 	}
 	if d.index.limitedMatrices == nil {
 		d.index.limitedMatrices = map[string][]combination{}

@@ -7,7 +7,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
-	"millrace/internal/engine/pipelinerun/scope"
 )
 
 // Restore loads the skipped tasks and rejected creates from the run's status, and adopts unlisted
@@ -49,7 +48,7 @@ func (d *DAG) loadRejectedCreates() {
 func (d *DAG) adoptUnrecordedChildren() {
 	candidates := d.index.unrecordedChildren()
 	for _, t := range d.Tasks {
-		found := candidates.forTask(t, d.Scope)
+		found := candidates.forTask(t, d)
 		if len(found) == 0 {
 			continue
 		}
@@ -88,21 +87,21 @@ func (x *Index) unrecordedChildren() unrecordedChildren {
 // forTask returns a task's unrecorded children. A user may have copied a child, including its
 // labels and owner, so a child with an unexpected name counts only if the task may still lack
 // children.
-func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
+func (u unrecordedChildren) forTask(t *Task, d *DAG) []*Child {
 	labelled, unlabelled := u.byTask[ChildID{t.Kind(), t.Name}], u.byTask[ChildID{t.Kind(), ""}]
 	if len(labelled)+len(unlabelled) == 0 {
 		return nil
 	}
-	if t.Recorded && t.Runs[0].Name == runinfo.ChildName(s.Run, t.Name, 0, 1) {
+	if t.Recorded && t.Runs[0].Name == runinfo.NumberedChildNames(d.Scope.Run, t.Name, 1)[0] {
 		return nil // the task's only child is recorded
 	}
 	if t.size > 0 {
-		return u.findByGeneratedNames(t, s.Run, t.size)
+		return u.findByGeneratedNames(t, d.ChildNames(t, t.size))
 	}
-	n := s.MaxChildren(t.Node)
-	found := u.findByGeneratedNames(t, s.Run, n)
+	n := d.Scope.MaxChildren(t.Node)
+	found := u.findByGeneratedNames(t, d.ChildNames(t, n))
 	if len(found) == 0 && !t.Recorded && t.DynamicMatrix {
-		found = u.findByGeneratedNames(t, s.Run, 1) // the matrix size is unknown, and a matrix of one combination has no index in its child's name
+		found = u.findByGeneratedNames(t, d.ChildNames(t, 1)) // the matrix size is unknown, and a matrix of one combination has no index in its child's name
 	}
 	if t.Recorded || t.State == Skipped || n == 1 && len(found) > 0 {
 		return found
@@ -115,10 +114,10 @@ func (u unrecordedChildren) forTask(t *Task, s *scope.Scope) []*Child {
 	return found
 }
 
-// findByGeneratedNames finds a task's n children by name, even if they have no pipelineTask label.
-func (u unrecordedChildren) findByGeneratedNames(t *Task, run *crds.PipelineRun, n int) (found []*Child) {
-	for i := range n {
-		if c := u.byName[ChildID{t.Kind(), runinfo.ChildName(run, t.Name, i, n)}]; c != nil && c.MayBelongTo(t.Name) {
+// findByGeneratedNames finds a task's children by name, even if they have no pipelineTask label.
+func (u unrecordedChildren) findByGeneratedNames(t *Task, names []string) (found []*Child) {
+	for _, name := range names {
+		if c := u.byName[ChildID{t.Kind(), name}]; c != nil && c.MayBelongTo(t.Name) {
 			found = append(found, c)
 		}
 	}

@@ -5,11 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/variables"
 )
@@ -117,11 +115,7 @@ func (d *DAG) setResultVariables(t *Task) {
 		return
 	}
 	gathered := map[string][]string{}
-	runs := slices.Clone(t.Runs)
-	if !legacy.HasOldParams(d.Scope.Run) {
-		slices.SortFunc(runs, func(a, b Run) int { return strings.Compare(a.Name, b.Name) })
-	}
-	for _, r := range runs {
+	for _, r := range d.inResultOrder(t) {
 		for _, result := range d.Results[r.Name] {
 			gathered[result.Name] = append(gathered[result.Name], variables.Literal(expand.AsText(result.Value)))
 		}

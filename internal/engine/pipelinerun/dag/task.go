@@ -108,6 +108,7 @@ type Task struct {
 	resultsLoaded   bool  // the task's results are in Scope.Vars
 	continueOnError bool  // onError is continue after substitution
 	failingFast     bool  // the run fails fast, so cancelled combinations must not hide a failed one
+	keepsNumbers    bool  // see KeepNumbers
 	size            int   // the number of combinations of a limited matrix, or 0; see limitedmatrix.go
 	unstoredSize    int   // set by recordWithoutStarting
 	continued       bool  // limitedMatrix.start has handled the task in this plan

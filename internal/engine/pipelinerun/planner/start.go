@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -92,7 +93,7 @@ func (p *Planner) runWithInitialStatus(spec *crds.PipelineSpec) (*crds.PipelineR
 	run.Status.PipelineSpec = p.Config.specForStatus(spec)
 	run.Status.Provenance = runProvenance(&p.Observation, p.Config)
 	run.Status.ObservedGeneration = run.Generation
-	run.Status.Annotations = collect.Merged(run.Status.Annotations, p.StartAnnotations())
+	run.Status.Annotations = collect.Merged(run.Status.Annotations, p.StartAnnotations(spec))
 	if origin.Undecided(p.Run, p.Run.Status.Annotations) {
 		maps.Copy(run.Status.Annotations, p.Origin().Record())
 	}
@@ -111,8 +112,11 @@ func (p *Planner) runWithInitialStatus(spec *crds.PipelineSpec) (*crds.PipelineR
 }
 
 // StartAnnotations returns the status annotations that every run gets when it starts.
-func (p *Planner) StartAnnotations() map[string]string {
+func (p *Planner) StartAnnotations(spec *crds.PipelineSpec) map[string]string {
 	annotations := map[string]string{crds.StatusSubstituted: "true"}
+	if tasks := p.namedMatrices(spec); len(tasks) > 0 {
+		annotations[runinfo.StatusNamedMatrices] = strings.Join(tasks, ",")
+	}
 	if p.Config.Children.Placement.PerRun() && !runinfo.IsNested(p.Run) {
 		annotations[crds.StatusAssistants] = placement.AssistantName(p.Run.Name, "")
 	}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,8 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/childname"
-	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/variables"
@@ -58,23 +55,6 @@ func Assistants(run *crds.PipelineRun) []string {
 // OwnerReference returns the controller reference for objects that the run creates.
 func OwnerReference(run *crds.PipelineRun) metav1.OwnerReference {
 	return *metav1.NewControllerRef(run, schema.GroupVersionKind{Group: crds.Group, Version: crds.Version, Kind: crds.KindPipelineRun})
-}
-
-// ChildName returns the name of a task's child run. It is deterministic, so the API server
-// rejects a duplicate. As in Tekton, a matrix of one combination gets no index.
-func ChildName(run *crds.PipelineRun, task string, combination, combinations int) string {
-	base := childname.Of(run.Name, "-"+task)
-	if combinations <= 1 {
-		return base
-	}
-	index := "-" + strconv.Itoa(combination)
-	name := childname.Of(run.Name, "-"+task+index)
-	if strings.HasSuffix(name, index) || legacy.IsUnsubstituted(run) {
-		return name
-	}
-	// Truncating the name removed the matrix index, so shorten the base name and append the index.
-	room := childname.MaxLength - len("-"+strconv.Itoa(combinations))
-	return base[:min(len(base), room)] + index
 }
 
 // Origin returns the first run in a series of reruns, which may be the run itself.
