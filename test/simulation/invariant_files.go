@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/simulation/kubelet"
