@@ -133,7 +133,9 @@ func (c *checker) reportDifferencesFromTekton(object *unstructured.Unstructured)
 	}
 	// Walk the status too, because it holds the specs of remotely resolved Tasks and Pipelines.
 	runspec.EachObject(object.Object, "", func(path string, fields map[string]any) {
-		switch path[strings.LastIndex(path, ".")+1:] {
+		name := path[strings.LastIndex(path, ".")+1:]
+		c.checkChangesOfTekton(subject, object, name, fields)
+		switch name {
 		case "taskRef", "pipelineRef", "ref":
 			c.checkResolver(subject, fields)
 		case "spec", "taskSpec":

@@ -33,8 +33,9 @@ type checker struct {
 	admissionOptions  validation.Options
 	gitResolverConfig map[string]string
 	nativeSidecars    bool
-	credentialHelpers map[string]string // by registry
-	unfinishedRuns    map[string]bool   // an index of report.UnfinishedRuns
+	credentialHelpers map[string]string   // by registry
+	unfinishedRuns    map[string]bool     // an index of report.UnfinishedRuns
+	tasksWithActions  map[string][]string // the namespaces of the Tasks that refer to a StepAction by name, by the Task's name
 
 	tekton, tektonEvents, tektonWebhook, millrace *workload // nil if not installed
 	withoutTektonConfig                           bool      // Tekton's operator is configured by a TektonPipeline object, not a TektonConfig
@@ -44,17 +45,20 @@ type checker struct {
 // Check inspects a cluster. It returns an error if the API server is unreachable.
 // Anything else that it cannot read is a blocker in the report.
 func Check(ctx context.Context, api rest.Interface, options Options) (*Report, error) {
-	c := &checker{Options: options, client: api, unfinishedRuns: map[string]bool{}, report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
+	c := &checker{Options: options, client: api, report: Report{Checked: map[string]int{}, Findings: []*Finding{}}}
+	c.unfinishedRuns, c.tasksWithActions = map[string]bool{}, map[string][]string{}
 	if err := c.checkVersion(ctx); err != nil {
 		return nil, fmt.Errorf("read the Kubernetes version: %w", err)
 	}
 	if options.RollbackTo != "" {
 		c.checkRollback(ctx)
+		c.checkStepActionStorage(ctx)
 		c.report.judge(full, allSteps)
 	} else {
 		c.checkNodes(ctx)
 		c.checkInstallation(ctx)
 		c.checkCRDs(ctx)
+		c.checkClusterTasks(ctx)
 		c.checkSettings(ctx)
 		c.findCredentialHelpers(ctx)
 		c.checkObjects(ctx)
@@ -69,8 +73,13 @@ func (c *checker) newGetRequest(path string) *rest.Request {
 
 // getOrAddBlocker reads an object. NotFound adds no blocker.
 func getOrAddBlocker[T any](ctx context.Context, c *checker, path string) (_ *T, ok bool) {
+	return getOrAdd[T](ctx, c, impact{blocks: allSteps}, path)
+}
+
+// getOrAdd reads an object, and adds a finding with the given impact for any error but NotFound.
+func getOrAdd[T any](ctx context.Context, c *checker, unreadable impact, path string) (_ *T, ok bool) {
 	object, err := cluster.Read[T](ctx, c.newGetRequest(path))
-	c.reportUnreadable(impact{blocks: allSteps}, path, err)
+	c.reportUnreadable(unreadable, path, err)
 	return object, err == nil
 }
 

@@ -66,7 +66,7 @@ func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
 	} {
 		report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(cluster).RESTClient(), Options{RollbackTo: release})
 		require.NoError(t, err)
-		if release != firstRelease && !finishesEveryRun(release) { // a warning follows the blockers
+		if release != firstRelease && !hasSharedPins(release) { // a warning follows the blockers
 			require.Equal(t, report.Findings[report.Blockers].Objects, []string{"PipelineRun ci/no-matrix"})
 			report.Findings = slices.Delete(report.Findings, report.Blockers, report.Blockers+1)
 		}
@@ -103,4 +103,17 @@ func TestAPIVersionsKnownToPreflightMatchTheCRDManifests(t *testing.T) {
 		}
 	}
 	require.Equal(t, crdVersions(), want)
+}
+
+func TestRollbackWaitsForNamedMatricesAndArtifactBindings(t *testing.T) {
+	report := check(t, `
+/apis/tekton.dev/v1/pipelineruns:
+  items:
+  - {metadata: {namespace: ci, name: bound}, status: {pipelineSpec: {tasks: [{artifacts: {}}]}}}
+  - {metadata: {namespace: ci, name: named}, status: {annotations: &named {millrace.dev/named-matrices: build}}}
+  - {metadata: {namespace: ci, name: done}, status: {annotations: *named, completionTime: "2026-01-01T00:00:00Z"}}
+  - {metadata: {namespace: ci, name: numbered}, status: {pipelineSpec: {tasks: [{matrix: {}}]}}}
+`, Options{RollbackTo: "0.8.0"})
+	require.Equal(t, report.Blockers, 2)
+	require.Equal(t, slices.Concat(report.Findings[0].Objects, report.Findings[1].Objects), []string{"PipelineRun ci/bound", "PipelineRun ci/named"})
 }

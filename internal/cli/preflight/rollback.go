@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/config"
+	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/rerunplan"
 )
 
@@ -21,18 +22,17 @@ const (
 	releaseWithOlderLayers = "0.4.0"
 	// releaseWithoutSharedPins has all modes of the current release. It lacks shared pins, and one value of the prestart annotation.
 	releaseWithoutSharedPins = "0.5.0"
-	// releaseWithSharedPins and previousRelease can finish any run that the current release started, and have all of its modes.
+	// releaseWithSharedPins and the releases after it have all modes of the current release.
 	releaseWithSharedPins = "0.6.0"
-	previousRelease       = "0.7.0"
 )
 
 // RollbackReleases returns the releases that Options.RollbackTo accepts, oldest first.
 func RollbackReleases() []string {
-	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, releaseWithoutSharedPins, releaseWithSharedPins, previousRelease}
+	return []string{firstRelease, releaseWithoutControls, "0.3.0", releaseWithOlderLayers, releaseWithoutSharedPins, releaseWithSharedPins, "0.7.0", "0.8.0"}
 }
 
-func finishesEveryRun(release string) bool {
-	return release == releaseWithSharedPins || release == previousRelease
+func hasSharedPins(release string) bool {
+	return slices.Index(RollbackReleases(), release) >= slices.Index(RollbackReleases(), releaseWithSharedPins)
 }
 
 // A rollbackRun has the fields of a TaskRun or PipelineRun that decide whether it blocks a rollback.
@@ -48,6 +48,7 @@ type rollbackRun struct {
 
 type rollbackTask struct {
 	Matrix               *struct{}
+	Artifacts            *struct{}
 	TaskRef, PipelineRef struct{ Resolver string }
 }
 
@@ -55,7 +56,7 @@ type rollbackTask struct {
 // controller runs in a mode that the older release lacks.
 func (c *checker) checkRollback(ctx context.Context) {
 	c.report.RollbackTo = c.RollbackTo
-	finishesAll := finishesEveryRun(c.RollbackTo)
+	readsPins := hasSharedPins(c.RollbackTo)
 	labelledRuns := false
 	check := func(kind, resource string) {
 		forEachObject(ctx, c, "/apis/"+crds.APIVersion+"/"+resource, "", func(run *rollbackRun) {
@@ -63,7 +64,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 			labelledRuns = labelledRuns || run.Labels[crds.LabelEngine] != ""
 			if problem := run.problemIn(c.RollbackTo); problem != "" {
 				c.report.addFinding(Blocker, kind+" "+run.Namespace+"/"+run.Name, problem, "wait for these runs or cancel them, then run this check again")
-			} else if !finishesAll && run.needsPins() {
+			} else if !readsPins && run.needsPins() {
 				c.report.addFinding(Warning, kind+" "+run.Namespace+"/"+run.Name,
 					c.RollbackTo+" cannot read shared pins, so later tasks would fetch their remote definitions again",
 					"wait for these runs if their definitions come from a branch or tag that may change")
@@ -74,7 +75,7 @@ func (c *checker) checkRollback(ctx context.Context) {
 	if c.RollbackTo == firstRelease {
 		check(crds.KindTaskRun, crds.ResourceTaskRuns)
 	}
-	if c.RollbackTo == releaseWithoutSharedPins || finishesAll {
+	if c.RollbackTo == releaseWithoutSharedPins || readsPins {
 		return
 	}
 	// The Deployments show Millrace's mode. Failing to list them is a blocker only if a run has crds.LabelEngine, a sign that Millrace runs beside Tekton.
@@ -92,7 +93,13 @@ func (c *checker) checkRollback(ctx context.Context) {
 // problemIn describes how the given older release would mishandle the run, or returns "".
 func (r *rollbackRun) problemIn(release string) string {
 	switch {
-	case r.Status.CompletionTime != nil, finishesEveryRun(release):
+	case r.Status.CompletionTime != nil:
+		return ""
+	case r.hasTask(func(t rollbackTask) bool { return t.Artifacts != nil }):
+		return release + " would not wait for the tasks that artifact bindings name"
+	case r.Status.Annotations[runinfo.StatusNamedMatrices] != "":
+		return release + " expects numbers in the names of a matrix's runs, and can run a combination twice"
+	case hasSharedPins(release):
 		return ""
 	case r.Annotations[crds.AnnotationPrestart] == crds.PrestartSharedFiles:
 		return release + " does not support " + crds.AnnotationPrestart + ": " + crds.PrestartSharedFiles
@@ -118,10 +125,14 @@ func (r *rollbackRun) problemIn(release string) string {
 	}
 }
 
-func (r *rollbackRun) needsPins() bool {
+// hasTask reports whether the run has started, and has a pipeline task that matches.
+func (r *rollbackRun) hasTask(matches func(rollbackTask) bool) bool {
 	spec := r.Status.PipelineSpec
-	return r.Status.CompletionTime == nil && spec != nil &&
-		slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), func(t rollbackTask) bool { return t.TaskRef.Resolver+t.PipelineRef.Resolver != "" })
+	return spec != nil && slices.ContainsFunc(slices.Concat(spec.Tasks, spec.Finally), matches)
+}
+
+func (r *rollbackRun) needsPins() bool {
+	return r.Status.CompletionTime == nil && r.hasTask(func(t rollbackTask) bool { return t.TaskRef.Resolver+t.PipelineRef.Resolver != "" })
 }
 
 // mayHaveIncompleteMatrix reports whether the run may have a matrix with only some of its children created. A matrix that has

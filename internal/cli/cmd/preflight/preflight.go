@@ -28,7 +28,7 @@ func New(streams command.Streams) *cobra.Command {
 			"reports what would block each migration step or change after it, each with its fix. It prints\n" +
 			"the commands that take the next step and undo it, and writes nothing. The steps are trial\n" +
 			"(labelled namespaces), controller-only (Tekton keeps its CRDs and webhook) and full.\n" +
-			"With --rollback-to, it names the runs that must finish before a rollback instead.\n" +
+			"With --rollback-to, it names what blocks a rollback instead, such as runs that must finish.\n" +
 			"The exit code is 1 if the step that --mode names, or the rollback, is blocked.",
 		Example: "  millrace preflight\n  millrace preflight --mode trial",
 		Args:    cobra.NoArgs,

@@ -13,12 +13,12 @@
       ownerReferences: [{kind: TektonInstallerSet, name: main}]
     spec: {replicas: 1, template: {spec: {serviceAccountName: tekton-pipelines-controller}}}
 /apis/apiextensions.k8s.io/v1/customresourcedefinitions/tasks.tekton.dev:
-  spec: {versions: [{name: v1, served: true}]}
+  spec: {versions: [{name: v1, served: true, storage: true}]}
   status: {storedVersions: [v1alpha1, v1beta1, v1]}
 /apis/apiextensions.k8s.io/v1/customresourcedefinitions/stepactions.tekton.dev:
   spec: {versions: [{name: v1alpha1, served: true}]}
 /apis/apiextensions.k8s.io/v1/customresourcedefinitions/resolutionrequests.resolution.tekton.dev:
-  spec: {versions: [{name: v1beta1, served: true}]}
+  spec: {versions: [{name: v1beta1, served: true, storage: true}]}
   status: {storedVersions: [v1alpha1, v1beta1]}
 /apis/tekton.dev/v1beta1/clustertasks: {items: [{metadata: {name: old}}]}
 /api/v1/namespaces/openshift-pipelines/configmaps/feature-flags:
