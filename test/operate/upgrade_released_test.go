@@ -68,8 +68,8 @@ func (p *installTest) loadStrayBundle() {
 // which older releases do not support. The command must fail and name that run until the run completes, and must then pass.
 func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
-	command = strings.Replace(command, "millrace", "go build -o .build/millrace . && .build/millrace", 1)
-	command = strings.Replace(command, "VERSION", "0.2.0", 1)
+	p.storeStepActionsAsBeta(command)
+	command = withBuiltCLI(command, "0.2.0")
 	p.createHeld("rollback-matrix-limit.yaml")
 	p.awaitLog("limited-test-0", "testing")
 	if s := shell(p.t, p.new.dir, command); s.code != 1 || !strings.Contains(s.out, "PipelineRun "+heldNamespace+"/limited\n") {
@@ -79,5 +79,6 @@ func (p *installTest) checkRollbackPreflight(command string) {
 	p.awaitReason("limited", "Failed")
 	p.wantHeld("get pipelinerun limited -o jsonpath={.status.childReferences[*].name}", "limited-test-0 limited-test-1 limited-test-2")
 	sh(p.t, p.new.dir, command)
+	p.new.run("kubectl apply -k ../mine") // store StepActions as v1 again
 	logf("preflight named the limited matrix until its run had completed")
 }

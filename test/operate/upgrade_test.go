@@ -3,8 +3,10 @@
 package operate
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -37,6 +39,7 @@ func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 	if old.tag == secondRelease {
 		checks = append(checks, p.holdGatedRuns(), func() { p.checkRollbackPreflight(preflight) })
 	}
+	p.createAction("v1beta1", "beta", "old")
 	drain := begin(p.t, w)
 	more := func() {
 		p.t.Helper()
@@ -53,16 +56,45 @@ func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 	for _, check := range checks {
 		check()
 	}
+	p.createAction("v1", "stable", "new")
 	logf("rolling back with %d runs in flight", w.inFlight())
+	p.storeStepActionsAsBeta(preflight)
 	old.run(upgrade)
+	p.wantHeld(listActions, "beta=old stable=new")
 	more()
 	logf("upgrading again with %d runs in flight", w.inFlight())
 	p.new.run(upgrade)
 	more()
+	p.wantHeld(listActions, "beta=old stable=new")
 	drain()
 	w.checkExactlyOnce(p.t, audited)
 	audited.checkOnlyLeaderWrote(p.t)
 	sh(p.t, p.new.dir, "kubectl delete namespace "+ns+" "+heldNamespace)
+}
+
+const listActions = `get stepactions.v1beta1.tekton.dev -o jsonpath='{range .items[*]}{.metadata.name}={.spec.image} {end}'`
+
+func (p *installTest) createAction(version, name, image string) {
+	p.t.Helper()
+	p.held(fmt.Sprintf(`create -f - <<<'{"apiVersion": "tekton.dev/%s", "kind": "StepAction", "metadata": {"name": %q}, "spec": {"image": %q}}'`,
+		version, name, image))
+}
+
+// withBuiltCLI returns the documented preflight command for a rollback to a version, run with this checkout's program.
+func withBuiltCLI(preflight, version string) string {
+	return "go build -o .build/millrace . && .build/" + strings.Replace(preflight, "VERSION", version, 1)
+}
+
+// storeStepActionsAsBeta follows the advice of `millrace preflight` for the StepActions, which must then block the rollback no longer.
+func (p *installTest) storeStepActionsAsBeta(preflight string) {
+	p.t.Helper()
+	preflight = withBuiltCLI(preflight, "0.8.0")
+	advice := regexp.MustCompile(`fix  run: (.*)`).FindStringSubmatch(shell(p.t, p.new.dir, preflight).out)
+	if advice == nil {
+		p.t.Fatalf("%s: got no command that stores the StepActions as v1beta1", preflight)
+	}
+	p.new.run(advice[1])
+	sh(p.t, p.new.dir, preflight)
 }
 
 // holdParamRun starts a two-task PipelineRun that blocks in its first task. The returned function, called after the upgrade,

@@ -40,15 +40,31 @@ func taskVariant(variant string, embedded bool) string {
 		parts["SIDECARS"] = `{name: side, image: busybox, command: [sh, -c, "trap exit TERM; sleep 9999 & wait"]}`
 	case "action":
 		parts["ACTION"] = "{name: first, ref: " + fromResolver("stepaction", "nothing") + "},"
+	case "own-action":
+		parts["ACTION"] = "{name: first, ref: {name: own}},"
+	case "artifact":
+		parts["ACTION"] = `{name: first, image: busybox, command: [sh, -c, 'echo "$0" >$(step.artifacts.path)'],
+  args: ['{"outputs": [{"name": "o", "subject": true, "buildOutput": true, "values": [{"uri": "u"}]}]}']},`
 	}
 	return strings.NewReplacer("COUNT", parts["COUNT"], "SIDECARS", parts["SIDECARS"], "ACTION", parts["ACTION"]).Replace(walkTask)
 }
 
-// walkDefinitions returns the Tasks and the StepAction that generated runs refer to.
-func walkDefinitions() string {
+// walkDefinitions returns the Tasks, StepActions and settings of a namespace. With the newest Tekton, the StepAction "own" is v1,
+// and fails unless it is that of team-a, from which the cluster resolver takes every Task.
+func walkDefinitions(namespace string, newest bool) string {
 	var text strings.Builder
-	text.WriteString("---\n{apiVersion: tekton.dev/v1beta1, kind: StepAction, metadata: {name: nothing}, spec: {image: busybox, command: ['true']}}\n")
-	for _, variant := range []string{"plain", "sidecar", "action"} {
+	const action = "---\n{apiVersion: tekton.dev/%s, kind: StepAction, metadata: {name: %s}, spec: {image: busybox, command: ['%t']}}\n"
+	fmt.Fprintf(&text, action, "v1beta1", "nothing", true)
+	if newest {
+		fmt.Fprintf(&text, action, "v1", "own", namespace == "team-a")
+	} else {
+		fmt.Fprintf(&text, action, "v1alpha1", "own", true)
+	}
+	text.WriteString(`---
+{apiVersion: v1, kind: ConfigMap, data: {enable-artifacts: "true"},
+  metadata: {name: tekton-feature-flags, labels: {tekton.dev/pipeline-config: "true", app.kubernetes.io/part-of: tekton-pipelines}}}
+`)
+	for _, variant := range []string{"plain", "sidecar", "action", "own-action"} {
 		fmt.Fprintf(&text, "---\n{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: %s}, spec: %s}\n", variant, taskVariant(variant, false))
 	}
 	return text.String()
@@ -66,8 +82,21 @@ type generatedRun struct {
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
-// generateRun returns a run in which one task waits for the file DIR/UNTIL on the node.
-func generateRun(random *rand.Rand, dir, name string, pipeline bool, until int) *generatedRun {
+// pickTask returns the field of a pipeline task or TaskRun that selects a variant of walkTask.
+func pickTask(random *rand.Rand) string {
+	switch variant := pick(random, "plain", "plain", "sidecar", "action", "own-action", "artifact"); variant {
+	case "own-action":
+		return "taskRef: " + fromResolver("task", variant)
+	case "artifact": // Tekton applies a namespace's feature flags only to runs, and would reject this as a Task
+		return "taskSpec: " + taskVariant(variant, true)
+	default:
+		return pick(random, "taskSpec: "+taskVariant(variant, true), "taskRef: {name: "+variant+"}", "taskRef: "+fromResolver("task", variant))
+	}
+}
+
+// generateRun returns a run in which one task waits for the file UNTIL among the ledgers.
+func (w *walk) generateRun(name string, pipeline bool, until int) *generatedRun {
+	random, dir := w.random, w.ledgers
 	r := &generatedRun{namespace: pick(random, "team-a", "team-b", "team-b"), name: name, pipeline: pipeline, until: until, result: name}
 	count := 1
 	if pipeline {
@@ -76,7 +105,7 @@ func generateRun(random *rand.Rand, dir, name string, pipeline bool, until int) 
 	var tasks []string
 	input, previous, previousFile, waiting := name, "none", "", random.IntN(max(count-1, 1))
 	for i := range count {
-		task, failures, variant := "t"+strconv.Itoa(i), pick(random, 0, 0, 0, 1), pick(random, "plain", "plain", "plain", "sidecar", "action")
+		task, failures := "t"+strconv.Itoa(i), pick(random, 0, 0, 0, 1)
 		gate := 0
 		if i == waiting {
 			gate, failures = until, pick(random, 0, 1)
@@ -84,11 +113,12 @@ func generateRun(random *rand.Rand, dir, name string, pipeline bool, until int) 
 		params := fmt.Sprintf("{name: ledger, value: %s/%s}, {name: input, value: %s}, {name: previous, value: %s}, {name: failures, value: '%d'}, "+
 			"{name: until, value: %[1]s/%[6]d}", dir, name, input, previous, failures, gate)
 		ids, fields := []string{task}, fmt.Sprintf("params: [{name: id, value: %s}, %s]", task, params)
-		if i > 0 && random.IntN(4) == 0 {
-			ids, fields = []string{task + "a", task + "b"}, fmt.Sprintf("matrix: {params: [{name: id, value: [%sa, %[1]sb]}]}, params: [%s]", task, params)
+		if i > 0 && random.IntN(3) == 0 {
+			matrix := pick(random, "params: [{name: id, value: [%sa, %[1]sb]}]",
+				"include: [{name: web, params: [{name: id, value: %sa}]}, {name: api, params: [{name: id, value: %[1]sb}]}]")
+			ids, fields = []string{task + "a", task + "b"}, fmt.Sprintf("matrix: {"+matrix+"}, params: [%[2]s]", task, params)
 		}
-		fields += fmt.Sprintf(", retries: %d, ", failures) +
-			pick(random, "taskSpec: "+taskVariant(variant, true), "taskRef: {name: "+variant+"}", "taskRef: "+fromResolver("task", variant))
+		fields += fmt.Sprintf(", retries: %d, ", failures) + pickTask(random)
 		if i > 0 {
 			fields += fmt.Sprintf(", runAfter: [t%d]", i-1)
 		}

@@ -27,7 +27,9 @@ type walk struct {
 	coschedule string
 	ledgers    string // a directory on the node
 	runs       []*generatedRun
-	kept       []string // see migration.settings
+	kept       []string          // see migration.settings
+	stored     map[string]string // see checkStored
+	newest     bool              // whether Tekton is v1.20 or later
 
 	step, transitions int // step 0 is Tekton alone
 }
@@ -48,6 +50,7 @@ func TestRandomWalkThroughTheMigrationChangesNoValue(t *testing.T) {
 				w.moveTo(step)
 			}
 			w.checkRuns()
+			w.checkStored("the last run")
 			w.checkWriters(audited)
 			w.checkLeftovers()
 		})
@@ -59,11 +62,16 @@ func (w *walk) prepare() {
 	must(w.t, err)
 	w.ledgers = filepath.Base(dir)
 	w.release(0)
+	w.stored = map[string]string{}
+	w.newest = shell(w.t, w.dir, "kubectl get --raw /apis/tekton.dev/v1/stepactions").err == nil
 	for _, ns := range []string{"team-a", "team-b"} {
 		sh(w.t, w.dir, fmt.Sprintf("kubectl get namespace %s || kubectl create namespace %[1]s", ns))
-		sh(w.t, w.dir, "kubectl -n "+ns+" apply -f - <<'END'\n"+walkDefinitions()+"END")
+		sh(w.t, w.dir, "kubectl -n "+ns+" apply -f - <<'END'\n"+walkDefinitions(ns, w.newest)+"END")
 	}
 	sh(w.t, w.dir, w.withTool("kubectl apply -f ../back/tekton-release.yaml")+operatorsChanges) // the apply makes this tool the fields' manager
+	w.configure("feature-flags", "per-namespace-configuration", "true")
+	w.configure("feature-flags", "enable-artifacts", strconv.FormatBool(!w.newest)) // an older Tekton ignores the namespaces' ConfigMaps
+	w.checkStored("the preparation")
 	w.configure("feature-flags", "coschedule", w.coschedule)
 	w.configure("feature-flags", "enable-provenance-in-status", pick(w.random, "true", "false"))
 }
@@ -109,7 +117,7 @@ func (w *walk) moveTo(step int) {
 	for i := range 7 {
 		// On one node, isolated pipelines run one at a time.
 		pipeline := i == 0 || w.random.IntN(3) > 0 && w.coschedule != "isolate-pipelinerun"
-		run, delay := generateRun(w.random, w.ledgers, fmt.Sprint("r", len(w.runs)), pipeline, w.transitions+pick(w.random, 0, 1, 2)), w.upTo(1+3*i)
+		run, delay := w.generateRun(fmt.Sprint("r", len(w.runs)), pipeline, w.transitions+pick(w.random, 0, 1, 2)), w.upTo(1+3*i)
 		w.runs = append(w.runs, run)
 		creators.Go(func() { time.Sleep(delay); w.create(run) })
 	}
@@ -123,7 +131,9 @@ func (w *walk) moveTo(step int) {
 	logf("step %d to step %d", w.step, step)
 	w.takeStep(step)
 	time.Sleep(w.upTo(6))
-	w.wantSettings(w.kept, fmt.Sprintf("going from step %d to step %d", w.step, step))
+	transition := fmt.Sprintf("going from step %d to step %d", w.step, step)
+	w.wantSettings(w.kept, transition)
+	w.checkStored(transition)
 	w.step, w.transitions, w.kept = step, w.transitions+1, w.settings()
 	w.release(w.transitions)
 }
@@ -138,7 +148,10 @@ func (w *walk) takeStep(step int) {
 	case step == 1:
 		w.follow(controllerSection, "--replicas=1")
 	case step == 2 && w.step == 3:
-		w.follow(returnSection, "kubectl")
+		if !w.newest {
+			w.follow(returnSection, "storedVersions")
+		}
+		w.follow(returnSection, "kubectl apply")
 	case step == 2:
 		w.follow(controllerSection, "apply")
 		w.follow(controllerSection, "--replicas=0")
