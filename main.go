@@ -116,6 +116,7 @@ func (a *app) newController(name, resource string) controller {
 // addWorkers creates the pool of workers that take keys from c's queue and call fn. active tracks the unfinished runs. caches are the
 // informers that fn reads. Until they have synced, an object that exists could look deleted.
 func (a *app) addWorkers(c controller, fn reconcile.Func, active runs.Active, caches ...*manager.Informer) {
+	fn = a.withNamespaceSettings(fn, active.Store()) // namespaces.go
 	fn = a.OnlyWhileLeading(fn)
 	fn = c.hooks.WithTraceSpan(fn)
 	pool := reconcile.NewPool(c.queue.Name(), c.queue, fn, reconcile.PoolConfig{

@@ -31,6 +31,9 @@ func unused() map[string]string {
 		"create tokenreviews.authentication.k8s.io":        "needed for remote access to /debug, which test/e2e covers",
 		"create subjectaccessreviews.authorization.k8s.io": "likewise",
 
+		"list configmaps":  "no simulation turns on per-namespace-configuration: namespaces_test.go does",
+		"watch configmaps": "likewise",
+
 		"get persistentvolumes": "the model has no PersistentVolumes: TestPrestartedStepsSeeTheSameFiles needs the permission",
 
 		"create stepactions.tekton.dev": "a dry run of a remote StepAction: test/e2e has one",

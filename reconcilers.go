@@ -71,9 +71,10 @@ func (a *app) buildTaskRunReconciler() {
 		Images:   a.API.Images,
 		Recorder: a.API.Recorder,
 		Trace:    c.hooks.TaskRuns(a.activeTaskRuns),
-		Settings: func(cfg *taskrun.Config) { a.API.Settings.Now().TaskRuns(cfg) },
+		Settings: func(namespace string, cfg *taskrun.Config) { a.API.Namespaces.Now(namespace).Values.TaskRuns(cfg) },
 
-		Resolution: a.resolutionHooks(c),
+		NamespaceDefaults: a.namespaceDefaults,
+		Resolution:        a.resolutionHooks(c),
 
 		SidecarPolicyInstalled: a.SidecarPolicyInstalled,
 	}, features.ForTaskRuns(features.Parts{Groups: &a.concurrencyGroups, CountCaches: a.Metrics.BuildCaches()}))
@@ -104,16 +105,17 @@ func (a *app) buildPipelineRunReconciler() {
 			PipelineRuns: a.pipelineRuns.Indexer,
 			TaskRuns:     a.taskRuns.Indexer,
 			CustomRuns:   a.customRuns.Indexer,
-
-			ServiceAccount: indexer.Read[corev1.ServiceAccount](a.serviceAccounts.Indexer).Get,
 		},
 		Client:   a.Tracer.Children(client),
 		Gate:     c.gate,
 		Recorder: a.API.Recorder,
 		Trace:    c.hooks.PipelineRuns(a.activePipelineRuns),
-		Settings: func(cfg *pipelinerun.Config) { a.API.Settings.Now().PipelineRuns(cfg) },
+		Settings: func(namespace string, cfg *pipelinerun.Config) {
+			a.API.Namespaces.Now(namespace).Values.PipelineRuns(cfg)
+		},
 
-		Resolution: a.resolutionHooks(c),
+		NamespaceDefaults: a.namespaceDefaults,
+		Resolution:        a.resolutionHooks(c),
 
 		ConcurrentCancels: 16,
 	}, features.ForPipelineRuns(features.Parts{Groups: &a.concurrencyGroups, Prestart: a.waitingPods, RegistryLacks: a.RegistryLacks}))

@@ -251,6 +251,28 @@ func TestConfigPrintsEveryValueAndItsOrigin(t *testing.T) {
 	}
 }
 
+func TestConfigPrintsTheSettingsOfANamespace(t *testing.T) {
+	server, kubeconfig := startCluster(t, apiserver.Config{})
+	server.Apply("configmaps/tekton-pipelines/feature-flags", `data: {per-namespace-configuration: "true"}`)
+	server.Apply("configmaps/team/tekton-config-defaults", `
+metadata: {labels: {tekton.dev/pipeline-config: "true", app.kubernetes.io/part-of: tekton-pipelines}}
+data: {default-timeout-minutes: "20", fail-fast: "true", typo: "1"}`)
+	server.Apply("serviceaccounts/team/default", `metadata: {annotations: {millrace.dev/fail-fast: "false", millrace.dev/max-parallel: "2"}}`)
+	env := map[string]string{"KUBECONFIG": kubeconfig}
+	_, out, errOut := runCLI(t, env, "config", "--for-namespace=team")
+	for _, want := range []string{
+		"config-defaults: default-timeout-minutes 20 ConfigMap team/tekton-config-defaults",
+		"annotations: fail-fast true ConfigMap team/tekton-config-defaults",
+		"annotations: max-parallel 2 ServiceAccount team/default",
+		"(typo is not a known setting: check its spelling)",
+	} {
+		require.Contains(t, regexp.MustCompile(" +").ReplaceAllString(out+errOut, " "), want)
+	}
+	if code, _, errOut := runCLI(t, env, "config", "--for-namespace=taem"); code == 0 || !strings.Contains(errOut, "check that the namespace exists") {
+		t.Errorf("for a missing namespace, the exit code is %d and stderr is %q", code, errOut)
+	}
+}
+
 func TestConfigCommandWorksWithoutACluster(t *testing.T) {
 	for name, env := range map[string]map[string]string{"no kubeconfig": {}, "missing kubeconfig file": {"KUBECONFIG": "/nowhere"}} {
 		code, out, errOut := runCLI(t, env, "config")

@@ -22,9 +22,10 @@ rules:
   resources: [taskruns/status, pipelineruns/status]
   verbs: [patch]
 # To read the settings of the built-in resolvers, and to notice that a ConfigMap has changed since a pod read it.
+# The controller lists and watches the labelled ConfigMaps of namespaces only if per-namespace-configuration is on.
 - apiGroups: [""]
   resources: [configmaps]
-  verbs: [get]
+  verbs: [get, list, watch]
 # To pin the remote definitions of a PipelineRun, to call external resolvers, and to record build caches.
 - apiGroups: [resolution.tekton.dev]
   resources: [resolutionrequests]
@@ -173,7 +174,7 @@ rules:
 # Each ConfigMap is read at startup and then watched by name.
 - apiGroups: [""]
   resources: [configmaps]
-  resourceNames: [feature-flags, config-defaults, config-observability, config-events]
+  resourceNames: [feature-flags, config-defaults, config-observability, config-events, config-artifact-storage]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -28,7 +28,7 @@ func TestManualPagesWork(t *testing.T) {
 // The commands on these docs pages change a cluster-wide feature flag, so this test does not run in parallel with other tests.
 func TestManualPagesWithFlagsWork(t *testing.T) {
 	cli := program(t)
-	for _, page := range []string{"use/artifacts.md", "use/breakpoints.md", "use/nested-pipelines.md"} {
+	for _, page := range []string{"use/artifacts.md", "use/breakpoints.md", "use/nested-pipelines.md", "operate/namespaces.md"} {
 		t.Run(pageName(page), func(t *testing.T) {
 			t.Cleanup(func() { space{t: t}.resetSettings("feature-flags") })
 			newPageShell(t, cli).follow(page)

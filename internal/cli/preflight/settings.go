@@ -3,12 +3,17 @@ package preflight
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/cli/cluster"
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
 	"millrace/internal/controller/settings"
@@ -29,8 +34,10 @@ func (c *checker) configMapData(ctx context.Context, namespace, name string) map
 // checkSettings reports problems in Tekton's ConfigMaps, and saves the settings for checkObjects.
 func (c *checker) checkSettings(ctx context.Context) {
 	s := settings.New(settings.Trace{})
+	data := map[string]map[string]string{}
 	for _, name := range settings.Names() {
-		s.Take(name, "", c.configMapData(ctx, c.Namespace, name))
+		data[name] = c.configMapData(ctx, c.Namespace, name)
+		s.Take(name, "", data[name])
 	}
 	planned := config.Config{Namespace: c.Namespace, Resolvers: c.Resolvers}
 	c.admissionOptions = manager.AdmissionOptions(planned, s.Now())
@@ -52,17 +59,10 @@ func (c *checker) checkSettings(ctx context.Context) {
 			"before step 3, copy the resolvers' ConfigMaps to the namespace "+resolvers)
 	}
 	for _, complaint := range s.Complaints() {
-		object, setting := prefix+complaint.ConfigMap, fmt.Sprintf("%s: %.100q", complaint.Key, complaint.Value)
-		switch {
-		case complaint.Fault != settings.Invalid:
-			c.report.addFinding(Warning, object, setting+" would have no effect", "check that nothing depends on the key, then remove it")
-		case complaint.NeverGood:
-			c.report.addFinding(Blocker, object, setting+" is invalid, so Millrace would not become ready", "correct the value: "+complaint.Wants)
-		default:
-			c.report.addFinding(Warning, object, fmt.Sprintf("%s is invalid, so Millrace would use %.100q", setting, complaint.InForce),
-				"correct the value: "+complaint.Wants)
-		}
+		c.reportComplaint(c.Namespace, complaint)
 	}
+	c.checkChangedDefaults(data[settings.FeatureFlags])
+	c.checkNamespaceSettings(ctx, s.Now())
 	if s.Now().Nonfalsifiability == "spire" {
 		c.report.addFinding(Blocker, prefix+settings.FeatureFlags, "SPIRE is not supported, so every TaskRun would fail",
 			"set enforce-nonfalsifiability to none")
@@ -76,4 +76,100 @@ func (c *checker) checkSettings(ctx context.Context) {
 		c.report.addFinding(Warning, prefix+"config-tracing",
 			"tracing would stop because Millrace does not read this ConfigMap", "set the controller's --tracing-traces-endpoint")
 	}
+}
+
+func (c *checker) reportComplaint(namespace string, complaint settings.Complaint) {
+	object, setting := "ConfigMap "+namespace+"/"+complaint.ConfigMap, fmt.Sprintf("%s: %.100q", complaint.Key, complaint.Value)
+	switch {
+	case complaint.Fault != settings.Invalid:
+		c.report.addFinding(Warning, object, setting+" would have no effect", "check that nothing depends on the key, then remove it")
+	case complaint.NeverGood:
+		c.report.addFinding(Blocker, object, setting+" is invalid, so Millrace would not become ready", "correct the value: "+complaint.Wants)
+	default:
+		c.report.addFinding(Warning, object, fmt.Sprintf("%s is invalid, so Millrace would use %.100q", setting, complaint.InForce),
+			"correct the value: "+complaint.Wants)
+	}
+}
+
+// checkChangedDefaults reports each unset flag whose default in the installed Tekton is, or may be, another than Millrace's.
+func (c *checker) checkChangedDefaults(flags map[string]string) {
+	alreadyInEffect := c.hasReplacedTekton() && c.millrace.Namespace == c.Namespace
+	nothingToMigrate := c.tekton == nil && len(flags) == 0
+	if alreadyInEffect || nothingToMigrate {
+		return
+	}
+	var installed *version.Version // nil if it is unknown which Tekton reads these flags
+	if c.tekton != nil && c.tekton.Namespace == c.Namespace {
+		installed, _ = version.ParseGeneric(c.report.Tekton)
+	}
+	for _, flag := range []struct {
+		name, earlier, effect string
+		since                 *version.Version
+	}{
+		{name: "set-security-context", earlier: "false", since: version.MajorMinor(1, 16), effect: "each run's status.provenance would record it as true"},
+		{name: "keep-status-spec-descriptions", earlier: "true", since: version.MajorMinor(1, 17), effect: "a run's status would no longer have descriptions"},
+	} {
+		if strings.TrimSpace(flags[flag.name]) != "" || installed != nil && installed.AtLeast(flag.since) {
+			continue
+		}
+		problem := fmt.Sprintf("%s is not set, and Millrace has the default of Tekton v%s and later: %s", flag.name, flag.since, flag.effect)
+		if installed == nil {
+			problem += " (the version of the Tekton that reads this ConfigMap is unknown)"
+		}
+		c.report.addFinding(Warning, "ConfigMap "+c.Namespace+"/"+settings.FeatureFlags, problem,
+			fmt.Sprintf("to keep the behaviour of earlier versions, set %s to %q", flag.name, flag.earlier))
+	}
+}
+
+// checkNamespaceSettings names each ConfigMap that holds a namespace's own settings, and reports what Millrace does with its keys.
+func (c *checker) checkNamespaceSettings(ctx context.Context, values *settings.Values) {
+	byNamespace := map[string][]corev1.ConfigMap{}
+	for _, name := range settings.NamespaceNames() {
+		for _, found := range c.configMapsNamed(ctx, name) {
+			byNamespace[found.Namespace] = append(byNamespace[found.Namespace], found)
+		}
+	}
+	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
+		c.reportNamespace(namespace, values.InNamespace(byNamespace[namespace], c.Namespace))
+	}
+	for _, found := range c.configMapsNamed(ctx, settings.ConfigArtifactStorage) {
+		if found.Namespace == c.Namespace {
+			continue // it is one of the cluster's settings
+		}
+		s := settings.New(settings.Trace{})
+		s.Take(found.Name, "", found.Data)
+		for _, complaint := range s.Complaints() {
+			c.reportComplaint(found.Namespace, complaint)
+		}
+	}
+}
+
+func (c *checker) reportNamespace(namespace string, n *settings.Namespace) {
+	for _, name := range settings.NamespaceNames() {
+		var applied []string
+		for _, key := range slices.Sorted(maps.Keys(n.Overrides)) {
+			if n.Overrides[key].Source.Name == name {
+				applied = append(applied, key)
+			}
+		}
+		if len(applied) > 0 {
+			c.report.addFinding(Warning, "ConfigMap "+namespace+"/"+name, "Millrace applies "+strings.Join(applied, ", ")+" to the runs of this namespace",
+				"no change is needed, unless the ConfigMaps have an invalid value: Tekton then ignores all of their keys")
+		}
+	}
+	for _, p := range n.Problems {
+		c.report.addFinding(Warning, "ConfigMap "+namespace+"/"+p.Source.Name, p.Message, "make that change, or remove what has no effect")
+	}
+}
+
+// configMapsNamed returns the ConfigMaps with this name in all namespaces.
+func (c *checker) configMapsNamed(ctx context.Context, name string) (found []corev1.ConfigMap) {
+	const path = "/api/v1/configmaps"
+	request := func() *rest.Request { return c.newGetRequest(path).Param("fieldSelector", "metadata.name="+name) }
+	c.reportUnreadable(impact{warns: allSteps}, path+" named "+name, cluster.Each(ctx, request, func(configMap *corev1.ConfigMap) {
+		if configMap.Name == name {
+			found = append(found, *configMap)
+		}
+	}))
+	return found
 }

@@ -40,6 +40,9 @@ func optionsTable() string {
 func settingsTable() string {
 	var b strings.Builder
 	for _, name := range settings.Names() {
+		if name == settings.ConfigArtifactStorage { // it has no supported key
+			continue
+		}
 		fmt.Fprintf(&b, "| `%s` | Default | Description | Takes effect |\n| --- | --- | --- | --- |\n", name)
 		for _, k := range settings.Keys() {
 			if k.ConfigMap == name {

@@ -54,6 +54,7 @@ type Clients struct {
 
 	apiSuccessSignal *reflector.Pulse // tells the reflectors that an API request succeeded
 
+	Namespaces         *Namespaces // the settings of each namespace
 	Images             taskrun.Images
 	Resolvers          *resolver.Service
 	DryRuns            *dryrun.Admitter
@@ -139,7 +140,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 		Namespace: cfg.ResolversNamespace(), OverrideNamespace: resolverOverrideNamespace(cfg), ArtifactHub: cfg.ArtifactHub, TektonHub: cfg.TektonHub,
 		Loaded: reportResolverMistakes(c.markInvalidSetting, c.Recorder),
 	})
-	c.DryRuns = dryrun.New(c.Tekton)
+	c.DryRuns, c.Namespaces = dryrun.New(c.Tekton), newNamespaces(cfg, c)
 	c.close = func() { c.Resolvers.Close(); c.Recorder.Close() }
 	return c, nil
 }

@@ -167,6 +167,7 @@ func (p *process) startComponents(cacheCtx context.Context, group *errgroup.Grou
 	for _, c := range p.settingsInformers {
 		p.startSettingsInformer(cacheCtx, group, c)
 	}
+	p.watchNamespaceSettings(cacheCtx, group)
 	group.Go(func() error {
 		p.clients.Resolvers.CheckSettingsUntil(cacheCtx)
 		return nil
@@ -281,7 +282,9 @@ func (p *process) informersAndPools() (informers []*Informer, pools []*reconcile
 
 func (p *process) unshardedInformers() (informers []*Informer) {
 	for _, c := range p.settingsInformers {
-		informers = append(informers, c.Informer)
+		if !c.Optional {
+			informers = append(informers, c.Informer)
+		}
 	}
 	return informers
 }

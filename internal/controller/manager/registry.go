@@ -52,7 +52,7 @@ func (c *Clients) guardLogins(next http.RoundTripper) http.RoundTripper {
 func (s *Scope) RegistryLacks(ctx context.Context, run *crds.PipelineRun, digests []string) bool {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	values := s.API.Settings.Now()
+	values := s.API.Namespaces.Now(run.Namespace).Values
 	var secrets []corev1.Secret
 	accountName := cmp.Or(run.Spec.TaskRunTemplate.ServiceAccountName, values.DefaultServiceAccount, "default")
 	if account, err := s.API.CoreV1.ServiceAccounts(run.Namespace).Get(ctx, accountName, metav1.GetOptions{}); err == nil {

@@ -120,6 +120,7 @@ func (p *process) watchConfigMap(name string) settingsInformer {
 		Informer: p.newOwnInformer(p.clients.Core, "configmaps", source, p.clients.Settings.Now().Transform(), hooks),
 		key:      types.NamespacedName{Namespace: p.cfg.Namespace, Name: name},
 	}
+	c.Optional = name == settings.ConfigArtifactStorage // it affects no run
 	if initial := p.clients.initialConfigMaps[name]; initial != nil {
 		c.initialUID = initial.UID
 	}

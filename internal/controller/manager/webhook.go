@@ -76,11 +76,21 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "certificate", Trace: trace})
 	watch(queue)
 	h.certificateQueue = queue
-	h.cfg = webhook.Config{Options: func() validation.Options {
-		o := AdmissionOptions(cfg, api.Settings.Now())
+	options := func(v *settings.Values) validation.Options {
+		o := AdmissionOptions(cfg, v)
 		o.CheckResolver = api.Resolvers.Checker(ctx, cfg.MayResolve)
 		return o
-	}, SystemNamespace: cfg.Namespace, Trace: registry.Webhook()}
+	}
+	h.cfg = webhook.Config{
+		Options: func() validation.Options { return options(api.Settings.Now()) },
+		NamespaceOptions: func(namespace string, latest bool) (validation.Options, error) {
+			if err := api.Namespaces.Load(ctx, namespace, latest); err != nil {
+				return validation.Options{}, err
+			}
+			return options(api.Namespaces.Now(namespace).Values), nil
+		},
+		SystemNamespace: cfg.Namespace, Trace: registry.Webhook(),
+	}
 	if cfg.Mode != config.ModeFull {
 		h.cfg.GetRun = func(kind string, key types.NamespacedName) (metav1.Object, error) {
 			request := api.Tekton.Get().Namespace(key.Namespace).Resource(strings.ToLower(kind)+"s").Name(key.Name).Timeout(2*time.Second).

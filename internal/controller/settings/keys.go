@@ -26,9 +26,9 @@ const (
 	ConfigDefaults = "config-defaults"
 )
 
-// Names returns the names of the settings ConfigMaps.
+// Names returns the names of the cluster's settings ConfigMaps.
 func Names() []string {
-	return []string{FeatureFlags, ConfigDefaults, ConfigObservability, ConfigEvents}
+	return []string{FeatureFlags, ConfigDefaults, ConfigObservability, ConfigEvents, ConfigArtifactStorage}
 }
 
 // An Effect describes when a change to a setting takes effect.
@@ -151,6 +151,12 @@ func (v *Values) bindKeys() []Key {
 		{flags, "require-mask-secrets", NextPod,
 			"Lists the namespaces in which secrets are always masked, separated by commas. In a name, `*` matches any text.",
 			option.Of(&v.RequireMaskSecrets, nil, "list", parseNamespaces, formatList)},
+		{flags, "per-namespace-configuration", NextRun,
+			"Lets a namespace override some settings in [ConfigMaps of its own](namespaces.md).",
+			option.Boolean(&v.PerNamespace, false)},
+		{flags, "non-overridable-fields", NextRun,
+			"Lists the keys that [a namespace](namespaces.md#lock-a-key) must not set, separated by commas.",
+			keyListValue{option.Text(&v.NonOverridable, "")}},
 		{flags, "enable-informer-cache-transforms", Restart,
 			"Saves memory by leaving `managedFields` and kubectl's last-applied annotation out of the controller's cache.",
 			option.Boolean(&v.CacheTransforms, true)},
@@ -273,8 +279,10 @@ func parseRepository(text string) (string, error) {
 	return text, nil
 }
 
-func parseList(text string) ([]string, error) {
-	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' }), nil
+func parseList(text string) ([]string, error) { return splitList(text), nil }
+
+func splitList(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
 }
 
 var namespacePattern = regexp.MustCompile(`^[a-z0-9*-]+$`)
@@ -287,7 +295,7 @@ func parseNamespaces(text string) ([]string, error) {
 	case "false":
 		text = ""
 	}
-	names, _ := parseList(text)
+	names := splitList(text)
 	if slices.ContainsFunc(names, func(name string) bool { return !namespacePattern.MatchString(name) }) {
 		return nil, errors.New("want namespaces separated by commas, such as ci,team-*")
 	}

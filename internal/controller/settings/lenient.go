@@ -26,7 +26,7 @@ func caseInsensitiveChoice[T ~string](field *T, words ...T) option.Value {
 
 func parseLowercaseList(text string) ([]string, error) { return parseList(strings.ToLower(text)) }
 
-// errPartlyApplied means that a YAML value was applied but part of it was ignored, as in Tekton.
+// errPartlyApplied means that a value was applied but part of it was ignored, as in Tekton.
 var errPartlyApplied = errors.New("the value is only partly applied")
 
 type yamlValue[T any] struct{ option.Value }

@@ -73,7 +73,7 @@ func parseConfigMaps(configMaps map[string]configMap, lastValid lastValidValues)
 	for name, cm := range configMaps {
 		for key, value := range cm.data {
 			value = strings.TrimSpace(value)
-			if supported[settingID{name, key}] || value == "" || strings.HasPrefix(key, "_") { // keys such as _example are documentation
+			if supported[settingID{name, key}] || value == "" || isDocumentation(key) {
 				continue
 			}
 			if fault, warn := classifyIgnoredKey(name, key, value); warn {
@@ -105,3 +105,6 @@ func setUnlessEmpty(k Key, text string) error {
 	}
 	return k.value.Set(text)
 }
+
+// isDocumentation reports whether a ConfigMap key, such as _example, holds no setting.
+func isDocumentation(key string) bool { return strings.HasPrefix(key, "_") }

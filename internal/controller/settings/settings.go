@@ -6,6 +6,8 @@
 // A missing or empty key, or a deleted ConfigMap, gives Tekton's default. An invalid value keeps the
 // key's last valid value. If there is none, the controller waits for a correction, unless Tekton
 // would start with that value. Each problem is reported when it appears and when it is resolved.
+//
+// [Values.InNamespace] applies a namespace's own settings to a snapshot, with the same keys and parsers.
 package settings
 
 import (

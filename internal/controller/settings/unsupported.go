@@ -2,10 +2,14 @@ package settings
 
 import "slices"
 
-// unsupportedKeys lists the Tekton keys that Millrace ignores, by ConfigMap and key. Each has a
+// ConfigArtifactStorage is Tekton's ConfigMap for storing the content of artifacts. Millrace supports none of its keys, and reads it
+// only to report them.
+const ConfigArtifactStorage = "config-artifact-storage"
+
+// UnsupportedKeys lists the Tekton keys that Millrace ignores, by ConfigMap and key. Each has a
 // list of values that need no warning, because Millrace already behaves that way. Nil means all
 // values.
-func unsupportedKeys() map[string]map[string][]string {
+func UnsupportedKeys() map[string]map[string][]string {
 	return map[string]map[string][]string{
 		FeatureFlags: {
 			"enable-concise-resolver-syntax": {"false"},
@@ -17,6 +21,10 @@ func unsupportedKeys() map[string]map[string][]string {
 			"tracing-protocol": {"none"}, "tracing-endpoint": {}, "tracing-sampling-rate": nil,
 			"runtime-profiling": {"disabled"}, "runtime-export-interval": nil,
 		},
+		ConfigArtifactStorage: {
+			"enabled": {"false"}, "backend": {}, "inline-threshold": {}, "oci-repository": {}, "insecure": {},
+			"oci.credentialsSecret": {}, "oci.attachReferrers": {}, "oci.tagPattern": {}, "oci.groupByPipelineRun": {},
+		},
 		ConfigDefaults: {
 			"default-sidecar-log-polling-interval": nil, // Millrace does not poll, so any value is harmless
 			"default-step-ref-concurrency-limit":   nil, // internal/remote/resolver has its own limits
@@ -27,7 +35,7 @@ func unsupportedKeys() map[string]map[string][]string {
 // classifyIgnoredKey reports whether an ignored key is unknown or unsupported. It returns false if
 // the key needs no warning.
 func classifyIgnoredKey(configMap, key, value string) (Fault, bool) {
-	accepted, known := unsupportedKeys()[configMap][key]
+	accepted, known := UnsupportedKeys()[configMap][key]
 	switch {
 	case !known:
 		return Unknown, true

@@ -47,6 +47,8 @@ type Values struct {
 	ReserveLargestStep bool
 	MaskSecrets        *bool
 	RequireMaskSecrets []string
+	PerNamespace       bool
+	NonOverridable     string // as the operator wrote it, which is what provenance records
 
 	// Set by the config-defaults ConfigMap.
 	DefaultTimeout              time.Duration // negative disables the timeout
@@ -171,6 +173,8 @@ func (v *Values) provenance() *crds.Provenance {
 		"disableInlineSpec":                        formatList(v.DisableInlineSpec),
 		"enableArtifacts":                          v.Artifacts,
 		"enforceNonfalsifiability":                 v.Nonfalsifiability,
+		"nonOverridableFields":                     v.NonOverridable,
+		"perNamespaceConfiguration":                v.PerNamespace,
 		"requireGitSSHSecretKnownHosts":            v.RequireKnownHosts,
 		"sendCloudEventsForRuns":                   v.Events.CustomRuns,
 		"setSecurityContext":                       v.SetSecurityContext,

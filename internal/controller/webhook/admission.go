@@ -21,6 +21,7 @@ import (
 // admissionRequest holds the parts of an AdmissionReview that the webhook uses.
 type admissionRequest struct {
 	kind         schema.GroupVersionKind
+	namespace    string
 	name         string
 	user         string
 	groups       []string // the user's groups
@@ -62,7 +63,7 @@ func handleAdmission(body []byte, decide func(admissionRequest) admissionResult,
 func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsAdmission bool) {
 	req = admissionRequest{
 		kind: schema.GroupVersionKind(r.Kind), name: r.Name, user: r.UserInfo.Username, isUpdate: r.Operation == admissionv1.Update,
-		groups: r.UserInfo.Groups, object: r.Object.Raw, oldObject: r.OldObject.Raw,
+		namespace: r.Namespace, groups: r.UserInfo.Groups, object: r.Object.Raw, oldObject: r.OldObject.Raw,
 		fromV1Beta1: r.Kind.Version == crds.Version && r.RequestKind != nil && r.RequestKind.Version == "v1beta1",
 	}
 	var options metav1.CreateOptions // UpdateOptions has the same fields

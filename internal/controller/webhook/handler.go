@@ -38,8 +38,11 @@ const (
 
 // Config configures NewHandler. The zero value is usable.
 type Config struct {
-	// Options returns the current settings, once per request. Nil means Tekton's defaults.
+	// Options returns the cluster's current settings. Nil means Tekton's defaults.
 	Options func() validation.Options
+	// NamespaceOptions returns the settings of a namespace. If latest is true, they must include every change that the API server
+	// has stored. Nil means that every namespace has the cluster's settings.
+	NamespaceOptions func(namespace string, latest bool) (validation.Options, error)
 	// SystemNamespace is the installation's namespace. Its ServiceAccounts may change a run's pipeline labels.
 	SystemNamespace string
 	// Limit is the maximum size of an AdmissionReview. The default is the API server's 3 MiB.
@@ -101,13 +104,9 @@ func NewHandler(cfg Config) http.Handler {
 		return func(body []byte) (any, error) { return handleAdmission(body, decide, false) }
 	}
 	add(PathDefault, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
-		return withSafeCancellation(req, func(req admissionRequest) admissionResult { return kinds.applyDefaults(req, cfg.Options()) })
+		return withSafeCancellation(req, func(req admissionRequest) admissionResult { return cfg.applyDefaults(kinds, req) })
 	}))
-	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
-		o := cfg.Options()
-		o.ImmutableLabels = o.ImmutableLabels && !req.mayRelabel(cfg.SystemNamespace)
-		return kinds.validate(req, o)
-	}))
+	add(PathValidate, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return cfg.validate(kinds, req) }))
 	add(pathChooseMillrace, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
 		return withoutResultsAnnotations(withDefaultRepository(setEngine(req, true), req, cfg.Options()), req)
 	}))
@@ -117,7 +116,9 @@ func NewHandler(cfg Config) http.Handler {
 	add(pathGuard, cfg.Limit, small, large, func(body []byte) (any, error) {
 		return handleAdmission(body, func(req admissionRequest) admissionResult { return guardDependent(req, cfg.GetRun) }, true)
 	})
-	add(pathKeepSpec, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return keepSpec(req, cfg.Options().Defaults) }))
+	add(pathKeepSpec, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult {
+		return cfg.withOptions(req, false, func(o validation.Options) admissionResult { return keepSpec(req, o.Defaults) })
+	}))
 	add(pathCancel, cfg.Limit, small, large, deciding(func(req admissionRequest) admissionResult { return admissionResult{patch: safeCancellation(req)} }))
 	memo := new(conversion.Memo)
 	add(PathConvert, cfg.ConversionLimit, conversions, conversions, func(body []byte) (any, error) { return handleConversion(memo, body, cfg.ConversionLimit) })

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
@@ -42,3 +43,7 @@ func plan(o planner.Observation, now time.Time, c Config) planner.Plan {
 	p := Pass{Config: c, r: allHooks()}
 	return planner.Next(o, now, p.PlannerConfig())
 }
+
+// ReadNamespaceDefaults is settings.Namespace.ForNewRun. Package settings imports this package, so features_test.go sets it.
+var ReadNamespaceDefaults func(getAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error), namespace, kind string,
+) (map[string]string, []string, error)

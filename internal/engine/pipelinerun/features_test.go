@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/controller/settings"
 	"millrace/internal/engine/features"
 	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/features/prestart"
@@ -18,6 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	pipelinerun.AllFeatures = allFeatures
+	pipelinerun.ReadNamespaceDefaults = settings.New(settings.Trace{}).Now().InNamespace(nil, "").ForNewRun
 	os.Exit(m.Run())
 }
 

@@ -34,6 +34,7 @@ type harness struct {
 
 	tb         testing.TB
 	caches     Caches
+	accounts   indexer.Reader[corev1.ServiceAccount]
 	settings   settings
 	remotes    map[string]remote
 	prestarter fakePrestarter
@@ -90,8 +91,8 @@ func (h *harness) addCaches() {
 			TaskRunsOf(taskRuns, TaskRunFacets()), CustomRunsOf(customRuns, TaskRunFacets()), PipelineRunsOf(pipelineRuns, InnerFacets()),
 		},
 		PipelineRuns: pipelineRuns, TaskRuns: taskRuns, CustomRuns: customRuns,
-		ServiceAccount: indexer.Read[corev1.ServiceAccount](h.NewCache("ServiceAccount")).Get,
 	}
+	h.accounts = indexer.Read[corev1.ServiceAccount](h.NewCache("ServiceAccount"))
 }
 
 func reportDecodes[T any](h *harness, kind string, cache *indexer.Indexer) func(types.NamespacedName) (T, bool, error) {
@@ -107,6 +108,9 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 	parts := Parts{
 		Caches: h.caches, Client: client, Gate: h.Gate, Recorder: h,
 		Resolution: resolution.Hooks{Fetch: h.fetch, Verify: h.verify},
+		NamespaceDefaults: func(namespace, kind string) (map[string]string, []string, error) {
+			return ReadNamespaceDefaults(h.accounts.Get, namespace, kind)
+		},
 		Trace: Trace{
 			Planned: func(types.NamespacedName, planner.Plan) { h.Showf("plans", "compute a plan") },
 			Done: func(d Done) {

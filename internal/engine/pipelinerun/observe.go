@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
@@ -152,10 +151,10 @@ func (p *Pass) listChildrenFromAPIServer(ctx context.Context, childCache Childre
 
 // observeNamespaceDefaults skips a nested run, which gets what applies to it from its parent.
 func (p *Pass) observeNamespaceDefaults() error {
-	if runinfo.IsNested(p.Run) {
+	if runinfo.IsNested(p.Run) || p.r.parts.NamespaceDefaults == nil {
 		return nil
 	}
-	defaults, warnings, err := namespacedefaults.Read(p.r.parts.Caches.ServiceAccount, p.Run.Namespace, crds.KindPipelineRun)
+	defaults, warnings, err := p.r.parts.NamespaceDefaults(p.Run.Namespace, crds.KindPipelineRun)
 	for _, warning := range warnings {
 		p.Warn(runwarning.InvalidNamespaceDefault, warning)
 	}

@@ -1,7 +1,6 @@
 package pipelinerun
 
 import (
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -19,8 +18,10 @@ type Parts struct {
 	Gate     runclient.Gate
 	Recorder call.Recorder
 	Trace    Trace
-	// Settings overrides the Config passed to New. It is called once per reconcile.
-	Settings func(*Config)
+	// Settings overrides the Config passed to New with the settings of a namespace. It is called once per reconcile.
+	Settings func(namespace string, c *Config)
+	// NamespaceDefaults returns a namespace's default annotations for a kind of run, and a warning for each ignored setting. Optional.
+	NamespaceDefaults func(namespace, kind string) (annotations map[string]string, warnings []string, _ error)
 	// Resolution adds the built-in remote resolvers and verification.
 	Resolution resolution.Hooks
 	// ConcurrentCancels is the number of children that one reconcile may cancel at a time. Default: 1.
@@ -39,9 +40,6 @@ type Caches struct {
 	TaskRun     func(types.NamespacedName) (crds.TaskRun, bool, error)
 	CustomRun   func(types.NamespacedName) (crds.CustomRun, bool, error)
 	Children    []Children
-
-	// ServiceAccount supplies the default annotations of a namespace. Optional.
-	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)
 
 	// The Gate uses these three caches to delay a reconcile until they show this process's writes.
 	PipelineRuns reconcile.Cache

@@ -21,7 +21,7 @@ var twoTasks = runOfTasks("", `
 // Reading the settings once keeps a reconcile consistent if the configuration changes while it runs.
 func TestReconcileReadsSettingsOnce(t *testing.T) {
 	h, reads := newHarness(t, twoTasks), 0
-	h.reconciler().parts.Settings = func(config *Config) {
+	h.reconciler().parts.Settings = func(_ string, config *Config) {
 		reads++
 		config.Release = "from-the-settings"
 	}

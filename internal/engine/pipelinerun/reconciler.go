@@ -97,7 +97,7 @@ func (r *Reconciler) newPass(key types.NamespacedName) (p *Pass, bypassCache boo
 	if bypassCache {
 		last.results, last.kept = nil, nil
 	}
-	p = &Pass{Key: key, Config: r.currentConfig(), API: r.parts.Client, Kept: last.kept, r: r, childSnapshots: last.childSnapshots}
+	p = &Pass{Key: key, Config: r.currentConfig(key.Namespace), API: r.parts.Client, Kept: last.kept, r: r, childSnapshots: last.childSnapshots}
 	p.Observation = planner.Observation{
 		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer, AllChildrenKnown: last.allChildrenKnown,
 		Results: last.results, Rejected: planner.Rejections{},
@@ -141,11 +141,11 @@ func (p *Pass) planAndTrace(ctx context.Context) planner.Plan {
 	return next
 }
 
-func (r *Reconciler) currentConfig() Config {
+func (r *Reconciler) currentConfig(namespace string) Config {
 	c := r.config
 	c.hasRemoteResolvers, c.sharesDefinitions = r.parts.Resolution.Fetch != nil, r.parts.Resolution.SharedPins != nil
 	if r.parts.Settings != nil {
-		r.parts.Settings(&c)
+		r.parts.Settings(namespace, &c)
 	}
 	return c
 }

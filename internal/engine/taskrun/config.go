@@ -148,11 +148,11 @@ const (
 	ResultsFromLogs ResultsFrom = "sidecar-logs"
 )
 
-func (r *Reconciler) currentConfig() Config {
+func (r *Reconciler) currentConfig(namespace string) Config {
 	c := r.config
 	c.hasRemoteResolvers = r.parts.Resolution.Fetch != nil
 	if r.parts.Settings != nil {
-		r.parts.Settings(&c)
+		r.parts.Settings(namespace, &c)
 	}
 	// On OpenShift, use an image volume only if the operator chose that mode. The pipelines SCC forbids image volumes,
 	// so the pod might get the restricted-v2 SCC instead, and run as another user.

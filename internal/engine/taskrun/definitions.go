@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/layout"
@@ -51,7 +50,10 @@ func (p *Pass) observeTask(ctx context.Context) error {
 }
 
 func (p *Pass) observeNamespaceDefaults() error {
-	defaults, warnings, err := namespacedefaults.Read(p.r.parts.Caches.ServiceAccount, p.Run.Namespace, crds.KindTaskRun)
+	if p.r.parts.NamespaceDefaults == nil {
+		return nil
+	}
+	defaults, warnings, err := p.r.parts.NamespaceDefaults(p.Run.Namespace, crds.KindTaskRun)
 	for _, warning := range warnings {
 		p.Warn(runwarning.InvalidNamespaceDefault, warning)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -34,3 +35,7 @@ func passFor(r *Reconciler, run *crds.TaskRun) *Pass {
 	p.Run = run
 	return p
 }
+
+// ReadNamespaceDefaults is settings.Namespace.ForNewRun. Package settings imports this package, so features_test.go sets it.
+var ReadNamespaceDefaults func(getAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error), namespace, kind string,
+) (map[string]string, []string, error)

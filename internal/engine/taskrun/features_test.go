@@ -10,6 +10,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/controller/settings"
 	"millrace/internal/engine/features"
 	"millrace/internal/engine/features/concurrency"
 	"millrace/internal/engine/features/prestart"
@@ -23,6 +24,7 @@ func TestMain(m *testing.M) {
 		return errors.Is(err, prestart.ErrUnverifiable) || errors.As(err, new(prestart.IneligibleError))
 	}
 	taskrun.QueuedNote = &concurrency.Wait{Message: "queued"}
+	taskrun.ReadNamespaceDefaults = settings.New(settings.Trace{}).Now().InNamespace(nil, "").ForNewRun
 	os.Exit(m.Run())
 }
 

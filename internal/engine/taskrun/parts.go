@@ -27,8 +27,10 @@ type Parts struct {
 	Images   Images
 	Recorder call.Recorder
 	Trace    Trace
-	// Settings applies the current settings to a copy of the Config, once per reconcile.
-	Settings func(*Config)
+	// Settings applies the current settings of a namespace to a copy of the Config, once per reconcile.
+	Settings func(namespace string, c *Config)
+	// NamespaceDefaults returns a namespace's default annotations for a kind of run, and a warning for each ignored setting. Optional.
+	NamespaceDefaults func(namespace, kind string) (annotations map[string]string, warnings []string, _ error)
 	// Resolution adds the built-in remote resolvers and verification. Optional.
 	Resolution resolution.Hooks
 	// SidecarPolicyInstalled reports whether crds.PolicySidecars is in effect. Only then is a pod

@@ -103,7 +103,7 @@ type Pass struct {
 }
 
 func (r *Reconciler) newPass(key types.NamespacedName) *Pass {
-	p := &Pass{Key: key, Config: r.currentConfig(), API: r.parts.Client, r: r, store: &r.store}
+	p := &Pass{Key: key, Config: r.currentConfig(key.Namespace), API: r.parts.Client, r: r, store: &r.store}
 	p.Workspaces = workspace.Config{DefaultBinding: p.Config.WorkspaceBinding, ClaimName: placement.ClaimName}
 	mode, mayFallBack := r.modeSelector.selectMode(p.Config.Mode, key.Namespace, time.Now())
 	if avoid := r.parts.Caches.AvoidImageVolumes; mayFallBack && avoid != nil && avoid() {

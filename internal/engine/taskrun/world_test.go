@@ -83,7 +83,10 @@ func newWorld(t *testing.T) *world {
 	w.Respond, w.Detail = w.respond, describePodWrite
 	w.parts = Parts{
 		Caches: w.newCaches(), Client: NewAPIClient(reconciletest.TektonClient(w, "v1"), reconciletest.CoreClient(w)), Gate: w.Gate, Recorder: w.Cluster,
-		Settings:               w.applySettings,
+		Settings: w.applySettings,
+		NamespaceDefaults: func(namespace, kind string) (map[string]string, []string, error) {
+			return ReadNamespaceDefaults(w.parts.Caches.ServiceAccount, namespace, kind)
+		},
 		SidecarPolicyInstalled: func() bool { return w.settings.SidecarPolicy },
 		Trace: Trace{
 			Planned: w.showDiscards,
@@ -118,7 +121,7 @@ func (w *world) newReconciler() reconciletest.Reconciler {
 	return New(Config{}, parts, AllFeatures)
 }
 
-func (w *world) applySettings(to *Config) {
+func (w *world) applySettings(_ string, to *Config) {
 	w.Showf("settings", "read the settings")
 	config := w.settings.Config
 	config.DefaultTimeout, config.ImagePullBackOffTimeout = w.settings.DefaultTimeout.Duration, w.settings.ImagePullBackOffTimeout.Duration

@@ -78,7 +78,7 @@ internal/engine/features: [crds, internal/engine/features/caches, internal/engin
   internal/engine/features/prestart, internal/engine/features/registryworkspaces, internal/engine/features/rerun, internal/engine/features/reserve,
   internal/engine/features/restores, internal/engine/features/takeover, internal/engine/features/usage, internal/engine/pipelinerun, internal/engine/taskrun]
 internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect, internal/base/notes,
-  internal/buildcache, internal/engine/features/masking, internal/engine/namespacedefaults, internal/engine/rejection, internal/engine/taskrun,
+  internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/resolution, internal/engine/taskrun,
   internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
   internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call,
   test/util/fixture, test/util/require]
@@ -116,14 +116,12 @@ internal/engine/features/usage: [crds, internal/base/collect, internal/engine/ta
   internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/stepusage]
 internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/engine/taskrun/layout, internal/engine/variables]
 internal/engine/lostfiles: [crds, internal/engine/legacy]
-internal/engine/namespacedefaults: [crds, internal/api/validation]
 internal/engine/pipelinerun: [crds, fifo, indexer, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/notes,
-  internal/base/pac, internal/base/partial, internal/engine/beside, internal/engine/controls, internal/engine/namespacedefaults,
-  internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
-  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/placement,
-  internal/engine/rejection, internal/engine/resolution, internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/status,
-  internal/engine/timing, internal/engine/variables, internal/runwarning, reconcile, reconcile/call, test/util/golden, test/util/reconciletest,
-  test/util/transcript, test/util/verdicts, wire]
+  internal/base/pac, internal/base/partial, internal/engine/beside, internal/engine/controls, internal/engine/pipelinerun/check,
+  internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
+  internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/status, internal/engine/timing, internal/engine/variables,
+  internal/runwarning, reconcile, reconcile/call, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 internal/engine/pipelinerun/check: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation,
   internal/engine/childname, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix,
   internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables, internal/runwarning]
@@ -137,10 +135,10 @@ internal/engine/pipelinerun/expand: [crds, internal/api/reference, internal/engi
 internal/engine/pipelinerun/failure: [crds]
 internal/engine/pipelinerun/matrix: [crds, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/variables]
 internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/base/collect, internal/base/notes, internal/engine/controls,
-  internal/engine/describe, internal/engine/frozen, internal/engine/namespacedefaults, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
-  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo,
-  internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
-  internal/engine/timing, internal/engine/variables, internal/origin, internal/runwarning]
+  internal/engine/describe, internal/engine/frozen, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
+  internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
+  internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/timing,
+  internal/engine/variables, internal/origin, internal/runwarning]
 internal/engine/pipelinerun/runinfo: [crds, internal/engine/childname, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/resolution, internal/engine/timing, internal/engine/variables]
 internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/engine/describe, internal/engine/pipelinerun/dag,
@@ -148,24 +146,22 @@ internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/e
   internal/engine/variables, internal/origin]
 internal/engine/pipelinerun/scope: [crds, internal/api/graph, internal/api/reference, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo, internal/engine/variables]
-internal/engine/pipelinerun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart, test/simulation/apiserver,
-  test/util/require, test/util/testserver]
+internal/engine/pipelinerun_test: [internal/controller/settings, internal/engine/features, internal/engine/features/concurrency,
+  internal/engine/features/prestart, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/engine/placement: [crds, internal/api/defaulting]
 internal/engine/rejection: []
 internal/engine/taskrun: [crds, indexer, internal/api/defaulting, internal/api/validation, internal/base/imageconfig, internal/base/mounted,
-  internal/base/notes, internal/engine/beside, internal/engine/coschedule, internal/engine/namespacedefaults, internal/engine/placement,
-  internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait, internal/engine/runclient, internal/engine/taskrun/layout,
-  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
-  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/network/imagelookup, internal/network/registry,
-  internal/runwarning, reconcile, reconcile/call, test/util/fixture, test/util/golden, test/util/reconciletest, test/util/require, test/util/transcript,
-  test/util/verdicts]
+  internal/base/notes, internal/engine/beside, internal/engine/coschedule, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
+  internal/engine/retrywait, internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables,
+  internal/network/imagelookup, internal/network/registry, internal/runwarning, reconcile, reconcile/call, test/util/fixture, test/util/golden,
+  test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
 internal/engine/taskrun/failure: [crds]
 internal/engine/taskrun/layout: [crds, internal/engine/childname]
 internal/engine/taskrun/planner: [crds, internal/base/collect, internal/base/notes, internal/engine/controls, internal/engine/describe, internal/engine/frozen,
-  internal/engine/namespacedefaults, internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/retrymemory,
-  internal/runwarning]
+  internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait, internal/engine/taskrun/failure,
+  internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/retrymemory, internal/runwarning]
 internal/engine/taskrun/pod: [crds, internal/api/defaulting, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/imageconfig,
   internal/base/kubeletvars, internal/base/mounted, internal/base/notes, internal/engine/legacy, internal/engine/resolution, internal/engine/taskrun/failure,
   internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, test/util/cputime,
@@ -178,7 +174,7 @@ internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/e
 internal/engine/taskrun/transfer: [crds, internal/base/notes, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
   internal/network/plainhttp, test/util/fixture]
 internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
-internal/engine/taskrun_test: [internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
+internal/engine/taskrun_test: [internal/controller/settings, internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
 internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/reference, internal/api/validation, internal/base/kubeletvars,
   internal/base/mounted, internal/base/notes, internal/base/pac, internal/base/secretmarks, internal/engine/childname, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
@@ -383,7 +379,7 @@ internal/controller/cloudevents: [crds, indexer, internal/api/conversion, reconc
 internal/controller/prune: [crds, fifo, indexer, internal/base/editdistance, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver, wire]
 internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/engine/pipelinerun,
-  internal/engine/placement, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, transform]
+  internal/engine/placement, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, test/util/require, transform]
 internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, internal/engine/pipelinerun, internal/engine/taskrun, reconcile, reflector,
   test/util/require, test/util/tracetest, wire, workqueue]
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]

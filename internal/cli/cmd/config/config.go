@@ -26,14 +26,15 @@ import (
 
 // New returns the command.
 func New(streams command.Streams) *cobra.Command {
-	var format string
+	var format, namespace string
 	c := &cobra.Command{
 		Use:   "config [flags]",
 		Short: "print every setting, and where it comes from",
 		Long: "millrace config prints the effective value and the source of every setting, given these flags,\n" +
 			"environment variables and config file. If a cluster is reachable, it also prints the settings\n" +
-			"in the ConfigMaps and marks those that have no effect.",
-		Example: "  millrace config\n  millrace config --config millrace.yaml -o yaml",
+			"in the ConfigMaps and marks those that have no effect. With --for-namespace, those settings include\n" +
+			"what that namespace overrides.",
+		Example: "  millrace config\n  millrace config --for-namespace team-a\n  millrace config --config millrace.yaml -o yaml",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, origins, err := config.Read(c.Flags(), streams.Getenv)
@@ -41,16 +42,17 @@ func New(streams command.Streams) *cobra.Command {
 				return command.UsageError{Err: err}
 			}
 			report := configReport{Options: flagReports(origins)}
-			found, ofResolvers, err := readConfigMaps(c.Context(), cfg, streams.Err)
-			if err != nil {
+			if report.Settings, err = readSettings(c.Context(), cfg, namespace, streams.Err); err != nil {
+				if namespace != "" {
+					return err
+				}
 				report.NoCluster = err.Error()
-			} else {
-				report.Settings = append(configMapKeyReports(cfg.Namespace, found), resolverKeyReports(ofResolvers)...)
 			}
 			return report.print(streams.Out, format)
 		},
 	}
 	c.Flags().VarP(option.Choice(&format, "table", "yaml", "json"), "output", "o", "output format: table, yaml or json")
+	c.Flags().StringVar(&namespace, "for-namespace", "", "show the settings that apply to the runs of this namespace (default: the cluster's settings)")
 	config.AddFlags(c.Flags())
 	return c
 }
@@ -87,24 +89,39 @@ func flagReports(origins []config.Origin) []flagReport {
 	})
 }
 
-// readConfigMaps reads the settings from the cluster, with a short timeout.
-func readConfigMaps(ctx context.Context, cfg config.Config, stderr io.Writer) (found map[string]*corev1.ConfigMap, ofResolvers []*corev1.ConfigMap, _ error) {
+// readSettings reads the settings from the cluster, with a short timeout. The namespace is optional.
+func readSettings(ctx context.Context, cfg config.Config, namespace string, stderr io.Writer) ([]configMapKeyReport, error) {
 	rc, err := cfg.RESTConfig()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	rc.Timeout, rc.WarningHandler = 10*time.Second, cluster.NewWarningPrinter(stderr)
+	rc.QPS = -1 // there are more requests than the default burst allows
 	core, err := typedcorev1.NewForConfig(rc)
 	if err != nil {
-		return nil, nil, fmt.Errorf("create a client for core/v1: %w", err)
+		return nil, fmt.Errorf("create a client for core/v1: %w", err)
 	}
-	if found, err = manager.GetConfigMaps(ctx, cfg.Namespace, core); err != nil {
-		return nil, nil, err
+	found, err := manager.GetConfigMaps(ctx, cfg.Namespace, core)
+	if err != nil {
+		return nil, err
 	}
-	if ofResolvers, err = manager.GetResolverConfigMaps(ctx, cfg, core); err != nil { // a user may be allowed to read only the others
+	s := settings.New(settings.Trace{})
+	for name, configMap := range found {
+		s.Take(name, configMap.UID, configMap.Data)
+	}
+	all := configMapKeyReports(cfg.Namespace, found, s)
+	if namespace != "" {
+		n, err := readNamespace(ctx, core, namespace, s.Now(), cfg.Namespace)
+		if err != nil {
+			return nil, err
+		}
+		all = withNamespace(all, namespace, n)
+	}
+	ofResolvers, err := manager.GetResolverConfigMaps(ctx, cfg, core)
+	if err != nil { // a user may be allowed to read only the others
 		_, _ = fmt.Fprintf(stderr, "Warning: the resolvers' settings were not checked: %v\n", err)
 	}
-	return found, ofResolvers, nil
+	return append(all, resolverKeyReports(ofResolvers)...), nil
 }
 
 // resolverKeyReports returns a row for each mistake in the resolvers' ConfigMaps.
@@ -118,11 +135,7 @@ func resolverKeyReports(found []*corev1.ConfigMap) (all []configMapKeyReport) {
 }
 
 // configMapKeyReports returns a row for each supported ConfigMap key, then for each ignored key.
-func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap) []configMapKeyReport {
-	s := settings.New(settings.Trace{})
-	for name, configMap := range found {
-		s.Take(name, configMap.UID, configMap.Data)
-	}
+func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap, s *settings.Settings) []configMapKeyReport {
 	all := make([]configMapKeyReport, 0, len(settings.Keys()))
 	for i, k := range settings.Keys() {
 		r := configMapKeyReport{ConfigMap: k.ConfigMap, Key: k.Name, Value: s.InForce()[i], From: config.ByDefault}
@@ -164,7 +177,7 @@ func (r configReport) print(out io.Writer, format string) error {
 		if s.Problem != "" {
 			from += " (" + s.Problem + ")"
 		}
-		inCluster = append(inCluster, s.ConfigMap+": "+s.Key+"\t"+terminal.Cell(s.Value)+"\t"+from)
+		inCluster = append(inCluster, strings.TrimSuffix(s.ConfigMap+": "+s.Key, ": ")+"\t"+terminal.Cell(s.Value)+"\t"+from)
 	}
 	if r.NoCluster != "" {
 		inCluster = []string{"", "Could not read the cluster's ConfigMaps: " + r.NoCluster}

@@ -19,7 +19,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/buildcache"
-	"millrace/internal/engine/namespacedefaults"
+	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/origin"
 	"millrace/internal/runwarning"
@@ -28,7 +28,8 @@ import (
 
 // observe decides what the next pod restores. It reads from the API server, which has what the previous task saved.
 func observe(ctx context.Context, p *taskrun.Pass) error {
-	inherited := namespacedefaults.Fill(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run, p.Defaults) // the run gets these with its first pod
+	// The run gets these annotations with its first pod.
+	inherited := resolution.WithNamespaceDefaults(cmp.Or(p.Task, &crds.Task{}).Annotations, p.Run, p.Defaults)
 	annotations := collect.Merged(inherited, p.Run.Annotations)
 	listed, err := cachespec.Parse(annotations[crds.AnnotationCache])
 	if err != nil {

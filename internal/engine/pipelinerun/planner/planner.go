@@ -14,7 +14,6 @@ import (
 	"millrace/internal/api/defaulting"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/dag"
@@ -272,7 +271,7 @@ func (p *Planner) InheritedMetadata() PatchMetadata {
 		patch.Labels, patch.Annotations = resolution.Inherited(p.Pipeline, p.Run)
 	}
 	if (p.Pipeline != nil || p.Run.Spec.PipelineSpec != nil) && !p.Run.IsPending() {
-		patch.Annotations = namespacedefaults.Fill(patch.Annotations, p.Run, p.Defaults)
+		patch.Annotations = resolution.WithNamespaceDefaults(patch.Annotations, p.Run, p.Defaults)
 	}
 	for name, value := range p.Labels {
 		if p.Run.Labels[name] != value {

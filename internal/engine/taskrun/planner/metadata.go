@@ -5,7 +5,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/namespacedefaults"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/layout"
@@ -17,7 +16,7 @@ import (
 func inheritedMetadata(o *Observation, c pod.Config) *PatchMetadata {
 	run := o.Run
 	labels, annotations := resolution.Inherited(cmp.Or(o.Task, &crds.Task{}), run)
-	annotations = namespacedefaults.Fill(annotations, run, o.Defaults)
+	annotations = resolution.WithNamespaceDefaults(annotations, run, o.Defaults)
 	if o.Task != nil && run.Labels[crds.LabelTask] != o.Task.Name {
 		labels[crds.LabelTask] = o.Task.Name
 	}
