@@ -350,6 +350,13 @@ parity-replay: ### parity replay: run the inputs that have recorded steps, witho
 parity-packaged: ### parity packaged: compare with the committed outcomes on a temporary Kubernetes 1.33 cluster (needs micromamba)
 	@test/e2e/packaged.sh
 
+parity-tekton: ### parity tekton: report the names and outcomes of the Tekton in REFERENCE that Millrace lacks (TEKTON=its release.yaml, RECORD=1, ONLY=pattern)
+	@[ -f '$(REFERENCE)' ] && [ -f '$(TEKTON)' ] || { echo "set REFERENCE to the kubeconfig of a cluster with Tekton, and TEKTON to its release.yaml"; exit 1; }
+	@failed=0; options='-reference $(abspath $(REFERENCE)) $(if $(RECORD),-record)'; \
+	$(GO) test -count=1 -timeout 1h -tags e2e ./test/tektonnames -run RunningTekton $$options -tekton '$(abspath $(TEKTON))' || failed=1; \
+	$(GO) test -count=1 -timeout 0 -tags e2e -parallel 8 -v ./test/parity -run '^TestTektonStill' $$options -run-timeout 4m -only '$(value ONLY)' \
+		-dirs '$(abspath $(PARITY_DIR))' $(if $(ALL),-all) | grep -vE '^ *(=== [RPC]|--- PASS)' || failed=1; exit $$failed
+
 differential: ### parity differential: compare SEEDS generated runs on KUBECONFIG and REFERENCE (PROFILE=alpha, mounts or fields, RELEASE=1, PRESTART=1, ANNOTATE=key=value, CLI=1, SHRINK=0)
 	@[ -n '$(REFERENCE)$(PRESTART)$(ANNOTATE)$(CLI)$(REPOSITORY)' ] || { echo "set REFERENCE to the kubeconfig of a cluster with Tekton or an earlier release"; exit 1; }
 	@$(if $(CLI),$(GO) build -o $(BUILD)/differential/millrace .)

@@ -428,6 +428,8 @@ test/parity: [crds, internal/api/validation, internal/cli/lint, internal/control
   test/simulation/kubelet, test/simulation/schedule, test/util/testcluster]
 test/publish: []
 test/pullrequests: [test/util/filetest, test/util/fixture, test/util/golden, test/util/require, test/util/testcluster, test/util/testimage]
+test/tektonnames: [crds, internal/api/conversion, internal/controller/settings, internal/engine/taskrun, internal/remote/resolver,
+  test/util/require, test/util/testcluster]
 test/scale: [test/util/audit, test/util/benchmark, test/util/testcluster]
 
 test/differential: [internal/api/validation, internal/controller/webhook]
