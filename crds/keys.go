@@ -165,7 +165,7 @@ const (
 	//   - See: Pod scheduling (docs/use/scheduling.md)
 	AnnotationReserveLargestStep = "millrace.dev/reserve-largest-step"
 	// AnnotationMaskSecrets makes the steps' logs show `***` in place of the secrets that the steps were given.
-	//   - Value: `"false"` turns masking off. `"true"` also masks a task without a secret, and logs which values are left out.
+	//   - Value: `"false"` turns masking off. `"true"` also masks a task without a secret, hides user and host names, and logs what is left out.
 	//   - Default: `mask-secrets` in the ConfigMap `feature-flags`. If that is unset, Millrace masks each task that has a secret.
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Mask secrets (docs/use/mask-secrets.md)
@@ -371,6 +371,9 @@ const (
 	// StatusCombinations, per task, is the number of matrix combinations. It is set if the matrix has a parallelism limit, or if the run
 	// stopped before it created all of the matrix's child runs. Package rerunplan also reads it.
 	StatusCombinations = "millrace.dev/combinations."
+	// StatusNamedMatrices lists the tasks whose children are named after the entries of matrix.include, separated by commas. It is stored
+	// before the first child exists, so that every later plan generates the same names. Preflight also reads it.
+	StatusNamedMatrices = "millrace.dev/named-matrices"
 	// StatusCustomTaskDeadline is the time at which a stopping run no longer waits for its cancelled custom tasks.
 	StatusCustomTaskDeadline = "millrace.dev/custom-task-deadline"
 	// StatusRejected, per task, says why the task's child runs cannot be created.

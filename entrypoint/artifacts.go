@@ -17,6 +17,9 @@ type artifact struct {
 	Values []struct {
 		Digest map[string]string `json:"digest,omitempty"`
 		URI    string            `json:"uri,omitempty"`
+		Ref    json.RawMessage   `json:"ref,omitempty"`
+		Size   int64             `json:"size,omitempty"`
+		Inline string            `json:"inline,omitempty"`
 	} `json:"values"`
 }
 

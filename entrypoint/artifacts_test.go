@@ -8,8 +8,8 @@ import (
 )
 
 func TestArtifactsAreReportedAndSubstitutedInLaterSteps(t *testing.T) {
-	const description = `{"outputs":[{"name":"o","values":[{"uri":"$(steps.0.outputs.o)","digest":{"a":"1"}}]}]}`
-	const values = `[{"digest":{"a":"1"},"uri":"$(steps.0.outputs.o)"}]`
+	const description = `{"outputs":[{"name":"o","values":[{"uri":"$(steps.0.outputs.o)","size":1,"digest":{"a":"1"}}]}]}`
+	const values = `[{"digest":{"a":"1"},"uri":"$(steps.0.outputs.o)","size":1}]`
 	t.Setenv("A", "$(m=steps.0.outputs.o)$(m=steps.0.inputs.o)")
 	p := newPod(t)
 	p.must(os.Mkdir(p.path("artifacts"), 0o777))

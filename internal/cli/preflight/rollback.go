@@ -10,7 +10,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/config"
-	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/rerunplan"
 )
 
@@ -97,7 +96,7 @@ func (r *rollbackRun) problemIn(release string) string {
 		return ""
 	case r.hasTask(func(t rollbackTask) bool { return t.Artifacts != nil }):
 		return release + " would not wait for the tasks that artifact bindings name"
-	case r.Status.Annotations[runinfo.StatusNamedMatrices] != "":
+	case r.Status.Annotations[crds.StatusNamedMatrices] != "":
 		return release + " expects numbers in the names of a matrix's runs, and can run a combination twice"
 	case hasSharedPins(release):
 		return ""

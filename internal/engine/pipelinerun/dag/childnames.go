@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"millrace/crds"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/runinfo"
 )
@@ -36,7 +37,7 @@ func (d *DAG) entryChildNames(t *Task) []string {
 			return nil
 		}
 	}
-	if t.keepsNumbers || !slices.Contains(strings.Split(run.Status.Annotations[runinfo.StatusNamedMatrices], ","), t.Name) {
+	if t.keepsNumbers || !slices.Contains(strings.Split(run.Status.Annotations[crds.StatusNamedMatrices], ","), t.Name) {
 		return nil
 	}
 	return named

@@ -8,7 +8,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 )
 
-// namedMatrices returns the tasks for runinfo.StatusNamedMatrices.
+// namedMatrices returns the tasks for crds.StatusNamedMatrices.
 func (p *Planner) namedMatrices(spec *crds.PipelineSpec) (tasks []string) {
 	for _, list := range [][]crds.PipelineTask{spec.Tasks, spec.Finally} {
 		for i := range list {

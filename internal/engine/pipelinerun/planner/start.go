@@ -115,7 +115,7 @@ func (p *Planner) runWithInitialStatus(spec *crds.PipelineSpec) (*crds.PipelineR
 func (p *Planner) StartAnnotations(spec *crds.PipelineSpec) map[string]string {
 	annotations := map[string]string{crds.StatusSubstituted: "true"}
 	if tasks := p.namedMatrices(spec); len(tasks) > 0 {
-		annotations[runinfo.StatusNamedMatrices] = strings.Join(tasks, ",")
+		annotations[crds.StatusNamedMatrices] = strings.Join(tasks, ",")
 	}
 	if p.Config.Children.Placement.PerRun() && !runinfo.IsNested(p.Run) {
 		annotations[crds.StatusAssistants] = placement.AssistantName(p.Run.Name, "")

@@ -14,10 +14,6 @@ import (
 	"millrace/internal/engine/pipelinerun/expand"
 )
 
-// StatusNamedMatrices is a status annotation of a running PipelineRun. It lists the tasks whose children are named after the entries of
-// matrix.include, separated by commas. It is stored before the first child exists, so that every later plan generates the same names.
-const StatusNamedMatrices = "millrace.dev/named-matrices"
-
 // NumberedChildNames returns the names of a task's child runs, by combination. They are deterministic, so the API server
 // rejects a duplicate. As in Tekton, a matrix of one combination gets no index.
 func NumberedChildNames(run *crds.PipelineRun, task string, combinations int) []string {

@@ -19,7 +19,6 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
-	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
 	"millrace/internal/origin"
@@ -176,7 +175,7 @@ func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.
 	status.CompletionTime = timing.CompletionTime(b.Now, *status.StartTime)
 	status.Annotations = maps.Clone(status.Annotations)
 	delete(status.Annotations, crds.StatusSubstituted)
-	delete(status.Annotations, runinfo.StatusNamedMatrices)
+	delete(status.Annotations, crds.StatusNamedMatrices)
 	if status.Annotations[crds.StatusReuseInputs] == "" && origin.Of(b.Run, status.Annotations) == origin.Of(b.Run, nil) {
 		delete(status.Annotations, crds.StatusCodeOrigin) // no retest needs it, and a rerun finds the same in the metadata
 	}
