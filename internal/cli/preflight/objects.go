@@ -15,6 +15,7 @@ import (
 	strictjson "sigs.k8s.io/json"
 
 	"millrace/crds"
+	"millrace/internal/api/defaulting"
 	"millrace/internal/api/validation"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/resolution"
@@ -31,12 +32,11 @@ type findingSubject struct {
 }
 
 func (c *checker) checkObjects(ctx context.Context) {
-	d := c.admissionOptions.Defaults
-	checkObjectsOfKind(ctx, c, "v1/tasks", d.Task, validation.Task)
-	checkObjectsOfKind(ctx, c, "v1/pipelines", d.Pipeline, validation.Pipeline)
-	checkObjectsOfKind(ctx, c, "v1/pipelineruns", d.PipelineRun, validation.PipelineRun)
-	checkObjectsOfKind(ctx, c, "v1/taskruns", d.TaskRun, validation.TaskRun)
-	checkObjectsOfKind(ctx, c, "v1beta1/stepactions", d.StepAction, validation.StepAction)
+	checkObjectsOfKind(ctx, c, "v1/tasks", defaulting.Defaults.Task, validation.Task)
+	checkObjectsOfKind(ctx, c, "v1/pipelines", defaulting.Defaults.Pipeline, validation.Pipeline)
+	checkObjectsOfKind(ctx, c, "v1/pipelineruns", defaulting.Defaults.PipelineRun, validation.PipelineRun)
+	checkObjectsOfKind(ctx, c, "v1/taskruns", defaulting.Defaults.TaskRun, validation.TaskRun)
+	checkObjectsOfKind(ctx, c, "v1beta1/stepactions", defaulting.Defaults.StepAction, validation.StepAction)
 	forEachObject(ctx, c, "/apis/tekton.dev/v1alpha1/verificationpolicies", "", func(policy *crds.VerificationPolicy) {
 		c.report.Checked[crds.KindVerificationPolicy]++
 		if slices.ContainsFunc(policy.Spec.Authorities, func(a crds.Authority) bool { return a.Key != nil && a.Key.KMS != "" }) {
@@ -47,7 +47,8 @@ func (c *checker) checkObjects(ctx context.Context) {
 }
 
 func checkObjectsOfKind[T any](
-	ctx context.Context, c *checker, path string, setDefaults func(*T), validate func(*T, validation.Options) (field.ErrorList, []string),
+	ctx context.Context, c *checker, path string, setDefaults func(defaulting.Defaults, *T),
+	validate func(*T, validation.Options) (field.ErrorList, []string),
 ) {
 	forEachObject(ctx, c, "/apis/tekton.dev/"+path, "", func(object *unstructured.Unstructured) {
 		by, _, _ := unstructured.NestedString(object.Object, "spec", "managedBy")
@@ -75,8 +76,11 @@ func checkObjectsOfKind[T any](
 		for _, err := range unknown {
 			c.report.add(subject.failure, subject.name, err.Error()+" would be dropped", "remove the field")
 		}
-		setDefaults(typed)
-		options := c.admissionOptions
+		options, overridden := c.namespaceOptions[object.GetNamespace()]
+		if !overridden {
+			options = c.admissionOptions
+		}
+		setDefaults(options.Defaults, typed)
 		options.IgnoreInvalidAnnotations = validation.InFlight(object) // skip a child run's annotations, which Tekton copies from its PipelineRun
 		errs, _ := validate(typed, options)                            // validation warnings are not reported: Tekton cannot run such input either
 		for _, err := range errs {

@@ -31,6 +31,7 @@ type checker struct {
 	client            rest.Interface
 	report            Report
 	admissionOptions  validation.Options
+	namespaceOptions  map[string]validation.Options // for each namespace that has settings of its own
 	gitResolverConfig map[string]string
 	nativeSidecars    bool
 	credentialHelpers map[string]string   // by registry

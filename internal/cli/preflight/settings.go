@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/api/validation"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
@@ -62,7 +63,7 @@ func (c *checker) checkSettings(ctx context.Context) {
 		c.reportComplaint(c.Namespace, complaint)
 	}
 	c.checkChangedDefaults(data[settings.FeatureFlags])
-	c.checkNamespaceSettings(ctx, s.Now())
+	c.checkNamespaceSettings(ctx, planned, s.Now())
 	if s.Now().Nonfalsifiability == "spire" {
 		c.report.addFinding(Blocker, prefix+settings.FeatureFlags, "SPIRE is not supported, so every TaskRun would fail",
 			"set enforce-nonfalsifiability to none")
@@ -122,15 +123,18 @@ func (c *checker) checkChangedDefaults(flags map[string]string) {
 }
 
 // checkNamespaceSettings names each ConfigMap that holds a namespace's own settings, and reports what Millrace does with its keys.
-func (c *checker) checkNamespaceSettings(ctx context.Context, values *settings.Values) {
+func (c *checker) checkNamespaceSettings(ctx context.Context, planned config.Config, values *settings.Values) {
 	byNamespace := map[string][]corev1.ConfigMap{}
 	for _, name := range settings.NamespaceNames() {
 		for _, found := range c.configMapsNamed(ctx, name) {
 			byNamespace[found.Namespace] = append(byNamespace[found.Namespace], found)
 		}
 	}
+	c.namespaceOptions = map[string]validation.Options{}
 	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
-		c.reportNamespace(namespace, values.InNamespace(byNamespace[namespace], c.Namespace))
+		n := values.InNamespace(byNamespace[namespace], c.Namespace)
+		c.namespaceOptions[namespace] = manager.AdmissionOptions(planned, n.Values)
+		c.reportNamespace(namespace, n)
 	}
 	for _, found := range c.configMapsNamed(ctx, settings.ConfigArtifactStorage) {
 		if found.Namespace == c.Namespace {

@@ -59,3 +59,14 @@ func TestPreflightNamesUnsetFlagsWhoseDefaultHasChanged(t *testing.T) {
 		}
 	}
 }
+
+func TestPreflightValidatesAnObjectWithTheSettingsOfItsNamespace(t *testing.T) {
+	const task = `{kind: Task, metadata: {namespace: NS, name: t}, spec: {params: [{name: p, enum: [a]}], steps: [{image: a}]}}`
+	cluster := tektonWith(1) + configMapIn(defaultNamespace, "feature-flags", `per-namespace-configuration: "true"`) +
+		listOf("/api/v1/configmaps", `{data: {enable-param-enum: "true"}, metadata: {namespace: team, name: tekton-feature-flags,
+  labels: {tekton.dev/pipeline-config: "true", app.kubernetes.io/part-of: tekton-pipelines}}}`) +
+		listOf("/apis/tekton.dev/v1/tasks", strings.Replace(task, "NS", "team", 1), strings.Replace(task, "NS", "other", 1))
+	report := check(t, cluster, Options{})
+	require.Equal(t, report.Blockers, 1)
+	require.Equal(t, report.Findings[0].Objects, []string{"Task other/t"})
+}

@@ -45,7 +45,7 @@ func listOf(path string, items ...string) string {
 func deployments(items ...string) string { return listOf("/apis/apps/v1/deployments", items...) }
 
 func tektonWith(replicas int, others ...string) string {
-	return deployments(append(others, tektonWorkload(defaultNamespace, "v1.15.0", replicas, ""), eventsWorkload(defaultNamespace, min(replicas, 1)))...)
+	return deployments(append(others, tektonWorkload(defaultNamespace, "v1.20.0", replicas, ""), eventsWorkload(defaultNamespace, min(replicas, 1)))...)
 }
 
 const (

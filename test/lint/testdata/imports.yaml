@@ -303,7 +303,8 @@ internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/
   internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree,
   internal/engine/pipelinerun/matrix, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin,
   test/util/filetest, test/util/require]
-internal/cli/preflight: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec,
+internal/cli/preflight: [crds, internal/api/defaulting,
+  internal/api/reference, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec,
   internal/cli/terminal, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/rerunplan, internal/engine/resolution,
   internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
