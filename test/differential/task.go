@@ -51,18 +51,31 @@ func (t *task) generate(c chooser, declaredParams []any, embedded bool) {
 		}
 		t.spec["stepTemplate"] = template
 	}
-	// Shorten a result only if no step can fail before that: Tekton and Millrace differ if a result stays too large.
-	shortens := !t.mayFail && !t.retries && c.chance("shortened", 12)
-	if shortens {
-		t.spec.add("results", object{"name": "draft"})
-		t.spec.add("steps", object{"name": "long", "image": image, "script": "printf %2048s x >$(results.draft.path); chmod 666 $(results.draft.path)"})
-	}
+	shorten := t.addDraft(c)
 	for _, name := range c.atLeastOne(60, "s1", "s2", "s3") {
 		t.spec.add("steps", t.step(c.at(name), name))
 	}
-	if shortens {
-		t.spec.add("steps", object{"name": "shorten", "image": image, "script": pick(c, "shorten", "printf short >", ": >") + "$(results.draft.path)"})
+	t.spec.add("steps", shorten...)
+}
+
+// addDraft sometimes adds a step that writes a result, and a step that shortens it. If the other steps are to run between the two,
+// it returns the second one instead of adding it.
+func (t *task) addDraft(c chooser) (last []any) {
+	if !c.chance("shortened", 12) {
+		return nil
 	}
+	t.spec.add("results", object{"name": "draft"})
+	write := func(size string) object {
+		return object{"name": "long", "image": image, "script": "printf %" + size + "s x >$(results.draft.path); chmod 666 $(results.draft.path)"}
+	}
+	shorten := object{"name": "shorten", "image": image, "script": pick(c, "shorten", "printf short >", ": >") + "$(results.draft.path)"}
+	if c.chance("shortenedLast", 40) {
+		// Keep the result small: Tekton and Millrace differ on what the steps in between report while a result does not fit.
+		t.spec.add("steps", write("100"))
+		return []any{shorten}
+	}
+	t.spec.add("steps", write("2048"), shorten)
+	return nil
 }
 
 // declareResult adds a result to the generated Task. It returns false if an earlier step already writes a result with that name.
