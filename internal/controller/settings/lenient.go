@@ -3,6 +3,7 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -58,12 +59,17 @@ func yamlOption[T any](field *T) option.Value {
 	})}
 }
 
-// trimValue removes surrounding white space from a setting's value, but keeps YAML indentation.
+// finalTabs matches blank last lines that start with a tab, which a YAML parser rejects.
+var finalTabs = regexp.MustCompile(`\n *\t\s*$`)
+
+// trimValue removes surrounding white space from a setting's value. YAML keeps its indentation, and its final newline, which can
+// belong to a block scalar.
 func trimValue(k Key, text string) string {
-	if k.Type() == "YAML" {
-		return strings.TrimRight(text, " \t\r\n")
+	trimmed := strings.TrimSpace(text)
+	if k.Type() == "YAML" && trimmed != "" {
+		return finalTabs.ReplaceAllString(text, "\n")
 	}
-	return strings.TrimSpace(text)
+	return trimmed
 }
 
 // acceptedByTekton reports whether Tekton would start with a value that Millrace rejects, such as a

@@ -13,6 +13,8 @@ func TestYAMLSettingIsParsedAsLenientlyAsInTekton(t *testing.T) {
 		"nodeSelector: {a: 1.10}":                     {"1.1", `line 1: nodeSelector.a: 1.10 is read as "1.1": put it in quotes`},
 		"nodeSelector: {a: b, a: c}":                  {"c", `the key "a" replaces the one on line 1`},
 		"nodeSelector: {a: b}\n---\nnodeSelector: {}": {"b", "line 2: a second YAML document"},
+		"nodeSelector:\n  a: |\n    b\n":              {"b\n", ""},
+		"nodeSelector: {a: b}\n\t \n":                 {"b", ""},
 		"nodeSelector: {a: b}\ntoleration: []":        {"b", `line 2: toleration: unknown field: did you mean "tolerations"?`},
 	} {
 		s := settings.New(settings.Trace{})
