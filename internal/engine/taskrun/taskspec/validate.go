@@ -81,7 +81,7 @@ func CheckNew(run *crds.TaskRun, task *crds.Task) *failure.Error {
 // CheckStored validates status.taskSpec, which another client may have edited. Features that were
 // enabled when the run started remain allowed.
 func CheckStored(run *crds.TaskRun) *failure.Error {
-	return checkTask(run, run.Status.TaskSpec, validation.Options{ParamEnum: true, CEL: true})
+	return checkTask(run, run.Status.TaskSpec, validation.Options{ParamEnum: true, CEL: true, Artifacts: true})
 }
 
 // checkStepRefs validates steps that refer to StepActions, before inlining merges their fields.
