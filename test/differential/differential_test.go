@@ -25,7 +25,8 @@ func checkValid(t *testing.T, in Input) {
 		if kind.APIVersion == "v1" {
 			continue
 		}
-		options := validation.Options{Alpha: alpha, Artifacts: alpha || in.EnablesArtifacts && strings.HasSuffix(kind.Kind, "Run"), ParamEnum: alpha, CEL: alpha}
+		namespaceAllows := in.EnablesArtifacts && strings.HasSuffix(kind.Kind, "Run")
+		options := validation.Options{Alpha: alpha, Artifacts: alpha || namespaceAllows, ParamEnum: alpha, CEL: alpha}
 		if errs, _ := webhook.Admit(kind.GroupVersionKind(), raw, options); len(errs) > 0 {
 			t.Fatalf("seed %d: %v\n%s", in.seed, errs, in.YAML)
 		}

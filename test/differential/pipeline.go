@@ -101,12 +101,7 @@ func (p *pipeline) generate(c chooser, params params) {
 // task generates a pipeline task, and makes its results available to later tasks.
 func (p *pipeline) task(c chooser, name string, finally bool) object {
 	pt := object{"name": name}
-	if !finally && len(p.tasks) > 0 && (p.mayFail || c.chance("runAfter", 50)) {
-		pt["runAfter"] = slices.Clone(p.tasks)
-	}
-	if pt["runAfter"] != nil && p.allowsArtifacts(p.embedded) && c.chance("bindings", 75) {
-		defer replaceRunAfterWithBindings(pt)
-	}
+	runsLast := finally || p.addOrder(c, pt)
 	p.tasks = append(p.tasks, name)
 	if c.chance("guarded", 20) {
 		defer func() { p.mayLackResults = true }()
@@ -139,7 +134,7 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	if embedded {
 		t.scope = p.inheritedScope(params)
 		// Tekton and Millrace differ on a reference to another task's artifacts, except in an embedded taskSpec that runs after that task.
-		if finally || pt["runAfter"] != nil {
+		if runsLast {
 			t.scope = t.scope.withStrings(p.artifacts...)
 		}
 	}
@@ -164,14 +159,21 @@ func (p *pipeline) task(c chooser, name string, finally bool) object {
 	return pt
 }
 
-// replaceRunAfterWithBindings orders a pipeline task by binding an artifact of each earlier task.
-func replaceRunAfterWithBindings(pt object) {
+// addOrder sometimes makes a task wait for all earlier ones, with runAfter or by binding an artifact of each. It reports whether it did.
+func (p *pipeline) addOrder(c chooser, pt object) bool {
+	if len(p.tasks) == 0 || !p.mayFail && !c.chance("runAfter", 50) {
+		return false
+	}
+	if !p.allowsArtifacts(p.embedded) || !c.chance("bindings", 75) {
+		pt["runAfter"] = slices.Clone(p.tasks)
+		return true
+	}
 	bindings := object{}
-	for _, task := range pt["runAfter"].([]string) { //nolint:forcetypeassert // pipeline.task sets it
+	for _, task := range p.tasks {
 		bindings.add("inputs", object{"name": task, "from": "tasks." + task + ".outputs.out"})
 	}
 	pt["artifacts"] = bindings
-	delete(pt, "runAfter")
+	return true
 }
 
 // scopeOfParam returns the $(...) references that may appear in the value of a pipeline task's param.

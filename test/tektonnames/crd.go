@@ -79,24 +79,24 @@ type fieldLister struct {
 
 // list adds the line of the object at path, and the lines of the objects in it.
 func (l *fieldLister) list(path string, s *schema) {
-	line := "fields " + path
+	words := []string{"fields", path}
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		child, suffix := s.Properties[name].element()
 		childPath := path + "." + name + suffix
 		if len(child.Properties) == 0 {
-			line += " " + name + l.schemaless(path, name)
+			words = append(words, name+l.schemaless(path, name))
 			continue
 		}
-		line += " " + name + suffix
 		// A kind's spec is always listed, because schemaless refers to it.
 		if first, listed := l.firstPath[l.shape(childPath, child)]; listed && strings.Contains(path, ".") {
-			line += "=" + first
+			words = append(words, name+suffix+"="+first)
 			continue
 		}
+		words = append(words, name+suffix)
 		l.firstPath[l.shape(childPath, child)] = childPath
 		l.list(childPath, child)
 	}
-	l.lines = append(l.lines, line)
+	l.lines = append(l.lines, strings.Join(words, " "))
 }
 
 // shape returns a string that is equal for two objects if they have the same fields at every depth.

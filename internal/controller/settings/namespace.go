@@ -81,7 +81,7 @@ func (v *Values) InNamespace(configMaps []corev1.ConfigMap, systemNamespace stri
 		}
 		source, data := Source{Kind: "ConfigMap", Name: name}, configMaps[i].Data
 		if why := v.whyIgnored(&configMaps[i], systemNamespace); why != "" {
-			n.addProblem(source, "", "it has no effect: %s", why)
+			n.addProblemf(source, "", "it has no effect: %s", why)
 			continue
 		}
 		for _, key := range slices.Sorted(maps.Keys(data)) {
@@ -115,18 +115,18 @@ func (n *Namespace) applyEntry(source Source, key, text string, keys []Key) {
 	i := slices.IndexFunc(keys, func(k Key) bool { return k.Name == key })
 	switch {
 	case i < 0 && !isKnownKey(key):
-		n.addProblem(source, key, "%s is not a known setting: check its spelling", key)
+		n.addProblemf(source, key, "%s is not a known setting: check its spelling", key)
 	case i < 0 || !keys[i].Overridable():
-		n.addProblem(source, key, "%s has no effect: a namespace cannot set it, so remove it", key)
+		n.addProblemf(source, key, "%s has no effect: a namespace cannot set it, so remove it", key)
 	case source.Name != namespacePrefix+keys[i].ConfigMap:
-		n.addProblem(source, key, "%s has no effect: move it to the ConfigMap %s", key, namespacePrefix+keys[i].ConfigMap)
+		n.addProblemf(source, key, "%s has no effect: move it to the ConfigMap %s", key, namespacePrefix+keys[i].ConfigMap)
 	case n.Values.isLocked(key):
 		n.addLocked(source, key)
 	default:
 		text = trimValue(keys[i], text)
 		err := keys[i].value.Set(text)
 		if err != nil {
-			n.addProblem(source, key, "%s: %.100q is not valid: %.200s", key, text, err)
+			n.addProblemf(source, key, "%s: %.100q is not valid: %.200s", key, text, err)
 		}
 		if err == nil || errors.Is(err, errPartlyApplied) {
 			n.Overrides[key] = Override{Source: source, Value: keys[i].Text()}
@@ -144,7 +144,7 @@ func (n *Namespace) applyAnnotation(source Source, key, value string) {
 		if source.Kind == "ConfigMap" {
 			problem = key + " is not a valid default for the annotation: " + problem
 		}
-		n.addProblem(source, key, "%s", problem)
+		n.addProblemf(source, key, "%s", problem)
 		if crds.KeyPrefix+key != crds.AnnotationMaskSecrets {
 			return
 		}
@@ -154,15 +154,15 @@ func (n *Namespace) applyAnnotation(source Source, key, value string) {
 	case !set:
 		n.Overrides[key] = Override{Source: source, Value: value}
 	case earlier.Source.Kind == source.Kind && earlier.Value != value:
-		n.addProblem(source, key, "%s has no effect, because %s sets it too: remove one of the two", key, earlier.Source)
+		n.addProblemf(source, key, "%s has no effect, because %s sets it too: remove one of the two", key, earlier.Source)
 	}
 }
 
 func (n *Namespace) addLocked(source Source, key string) {
-	n.addProblem(source, key, "%s has no effect, because the cluster's non-overridable-fields lists it: remove it, or ask the cluster's operator", key)
+	n.addProblemf(source, key, "%s has no effect, because the cluster's non-overridable-fields lists it: remove it, or ask the cluster's operator", key)
 }
 
-func (n *Namespace) addProblem(source Source, key, format string, args ...any) {
+func (n *Namespace) addProblemf(source Source, key, format string, args ...any) {
 	n.Problems = append(n.Problems, Problem{Source: source, Key: key, Message: fmt.Sprintf(format, args...)})
 }
 
@@ -175,7 +175,7 @@ func (n *Namespace) WithAccount(annotations map[string]string) *Namespace {
 		if kinds := annotationKinds(); kinds[name] != "" {
 			out.applyAnnotation(source, strings.TrimPrefix(name, crds.KeyPrefix), annotations[name])
 		} else if validation.ChecksKey(name) {
-			out.addProblem(source, name, "%s has no effect: use one of %s", name, strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
+			out.addProblemf(source, name, "%s has no effect: use one of %s", name, strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
 		}
 	}
 	return out
