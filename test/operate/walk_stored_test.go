@@ -30,7 +30,8 @@ func (w *walk) checkStored(after string) {
 			raw, err := json.Marshal(content)
 			must(w.t, err)
 			text := string(raw)
-			if outputs, _, _ := unstructured.NestedSlice(object.Object, "status", "artifacts", "outputs"); len(outputs) > 0 && !artifactMarkers.MatchString(text) {
+			outputs, _, _ := unstructured.NestedSlice(object.Object, "status", "artifacts", "outputs")
+			if len(outputs) > 0 && !artifactMarkers.MatchString(text) {
 				w.t.Errorf("after %s, the artifact of %s is no build output: %s", after, name, text)
 			}
 			text = artifactMarkers.ReplaceAllString(text, "")

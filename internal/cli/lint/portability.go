@@ -164,7 +164,8 @@ func (c portabilityChecker) checkPipeline(spec *crds.PipelineSpec, at *field.Pat
 		if t.TaskRef != nil {
 			c.checkResolver(t.TaskRef.ResolverRef, crds.KindTask, at.Child("taskRef"))
 			if t.TaskRef.APIVersion != "" && !IsCustomTask(t.TaskRef) {
-				c.warnf(at.Child("taskRef", "apiVersion"), "with apiVersion, Tekton waits for the controller of a custom task until the run times out: remove it")
+				c.warnf(at.Child("taskRef", "apiVersion"),
+					"with apiVersion, Tekton waits for the controller of a custom task until the run times out: remove it")
 			}
 		}
 		if t.PipelineRef != nil {

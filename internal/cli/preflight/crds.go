@@ -95,7 +95,8 @@ func (c *checker) checkStoredVersions(name string, crd *partialCRD, supported []
 			c.report.add(impact{blocks: step3}, "CRD "+name, problem+", so the API server would reject Millrace's CRD", fix)
 		case stored == supported[0], name == stepActionCRD: // the API server converts StepActions by itself
 		case stored == storage:
-			c.report.add(impact{warns: step3}, "CRD "+name, fmt.Sprintf("Tekton still stores %s as %s", name, stored), "upgrade Tekton, and run preflight again")
+			c.report.add(impact{warns: step3}, "CRD "+name, fmt.Sprintf("Tekton still stores %s as %s", name, stored),
+				"upgrade Tekton, and run preflight again")
 		case strings.HasPrefix(name, "resolutionrequests."):
 			c.report.add(impact{warns: step3}, "CRD "+name, problem+", and would lose their params, which can break external resolvers", fix)
 		default:

@@ -37,7 +37,8 @@ func (c *checker) checkChangesOfTekton(subject findingSubject, owner *unstructur
 		c.checkSharedTask(subject, owner, decodeLeniently[crds.TaskRef](fields))
 	case "matrix":
 		if matrix := decodeLeniently[crds.Matrix](fields); runinfo.EntryNames(&matrix) != nil {
-			c.warnIfTektonIsBefore("v1.19", subject, "the runs of a matrix with named include entries get those names, and their results are in the order of the names",
+			c.warnIfTektonIsBefore("v1.19", subject,
+				"the runs of a matrix with named include entries get those names, and their results are in the order of the names",
 				"update whatever relies on the runs' names or on the order of their results, or remove the name of an entry")
 		}
 	}
@@ -67,8 +68,9 @@ func (c *checker) checkStepResults(subject findingSubject, step crds.Step) {
 	}
 	visit := func(name string) {
 		if _, result, _ := strings.Cut(name, ".results."); reference.IsStepResult(name) && !strings.ContainsAny(result, ".[") {
-			c.warnIfTektonIsBefore("v1.20", subject, "a step result without an index or key is the text of its file, so a JSON string keeps its quotes, and null is not empty",
-				"nothing, unless a step writes such a value; then write plain text, for example with jq -r")
+			c.warnIfTektonIsBefore("v1.20", subject,
+				"a step result without an index or key is the text of its file, so a JSON string keeps its quotes, and null is not empty",
+				"nothing, unless a step writes such a value; then write plain text, for example with jq -j")
 		}
 	}
 	for _, text := range texts {

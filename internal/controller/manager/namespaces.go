@@ -178,7 +178,8 @@ func (p *process) watchNamespaceSettings(ctx context.Context, group *errgroup.Gr
 		case <-ctx.Done():
 			return nil
 		}
-		source := reflector.Config{Kind: "ConfigMap", Format: wire.Protobuf, Namespace: p.cfg.WatchNamespace, LabelSelector: settings.NamespaceLabels().String()}
+		selector := settings.NamespaceLabels().String()
+		source := reflector.Config{Kind: "ConfigMap", Format: wire.Protobuf, Namespace: p.cfg.WatchNamespace, LabelSelector: selector}
 		c := p.newOwnInformer(p.clients.Core, "configmaps", source, p.clients.Settings.Now().Transform(), p.informerHooks(p.registry, "configmaps/namespaces"))
 		c.EveryReplicaHandlers = []func(indexer.Change){func(change indexer.Change) {
 			if change.Type == indexer.Deleted { // the namespace may be gone

@@ -37,8 +37,9 @@ func newKindTable() kindTable {
 		tekton(crds.KindTaskRun):     newRunHandler(defaultTaskRun, validateTaskRun, validation.TaskRunUpdate, crds.Version),
 		tekton(crds.KindPipeline):    newKindHandler(defaulting.Defaults.Pipeline, validation.Pipeline, nil, crds.Version),
 		tekton(crds.KindPipelineRun): newRunHandler(defaultPipelineRun, validatePipelineRun, validation.PipelineRunUpdate, crds.Version),
-		tekton(crds.KindStepAction):  newKindHandler(defaulting.Defaults.StepAction, validation.StepAction, nil, crds.Version, crds.VersionStepActions, "v1alpha1"),
 		tekton(crds.KindCustomRun):   buildKindHandler(defaultCustomRun, validation.CustomRun, nil, []string{crds.VersionCustomRuns}),
+		tekton(crds.KindStepAction): newKindHandler(
+			defaulting.Defaults.StepAction, validation.StepAction, nil, crds.Version, crds.VersionStepActions, "v1alpha1"),
 		{Group: crds.GroupResolution, Kind: crds.KindResolutionRequest}: newKindHandler(
 			defaulting.Defaults.ResolutionRequest, validation.ResolutionRequest, nil, crds.VersionResolution),
 		tekton(crds.KindVerificationPolicy): newKindHandler(

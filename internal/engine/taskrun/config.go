@@ -195,7 +195,9 @@ func (c Config) plannerConfig(workspaces workspace.Config) planner.Config {
 }
 
 func (c Config) validationOptions() validation.Options {
-	return validation.Options{ParamEnum: c.ParamEnum, CEL: c.CEL, Alpha: c.Alpha, Stable: c.Stable, Artifacts: c.Artifacts, DisableInlineSpec: c.DisableInlineSpec}
+	return validation.Options{
+		ParamEnum: c.ParamEnum, CEL: c.CEL, Alpha: c.Alpha, Stable: c.Stable, Artifacts: c.Artifacts, DisableInlineSpec: c.DisableInlineSpec,
+	}
 }
 
 // resolverEnabled reports whether the named remote or external resolver can be used.

@@ -51,7 +51,8 @@ func (r *request) sshRemote(ctx context.Context, address git.SSHAddress) (git.SS
 		if value := string(data[key]); strings.Contains(value, "PRIVATE KEY") {
 			remote.Keys, knownHosts = []string{value}, append(knownHosts, string(data["known_hosts"]))
 		}
-		missing = fmt.Errorf("cannot read an SSH private key from %q of the Secret %s/%s: check that both exist, or set param gitTokenKey", key, r.namespace, name)
+		missing = fmt.Errorf("cannot read an SSH private key from %q of the Secret %s/%s: check that both exist, or set param gitTokenKey",
+			key, r.namespace, name)
 	}
 	remote.KnownHosts = strings.Join(knownHosts, "\n")
 	if remote.Keys == nil {
