@@ -24,7 +24,7 @@ type artifact struct {
 }
 
 // artifactFiles returns the step's and the task's artifact files, which are reported like results.
-func (s stepRunner) artifactFiles() []resultFile {
+func (s *stepRunner) artifactFiles() []resultFile {
 	if !s.artifactsEnabled {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (s stepRunner) artifactFiles() []resultFile {
 }
 
 // scriptText returns the script with the artifacts of earlier steps filled in.
-func (s stepRunner) scriptText() string {
+func (s *stepRunner) scriptText() string {
 	var text strings.Builder
 	for _, p := range s.script {
 		text.WriteString(p.Text + s.artifactText(p.Artifact))
@@ -43,7 +43,7 @@ func (s stepRunner) scriptText() string {
 
 // artifactText returns the JSON values for steps.STEP.outputs.NAME or steps.STEP.inputs.NAME.
 // As in Tekton, a missing artifact is logged and its reference stays as text.
-func (s stepRunner) artifactText(ref string) string {
+func (s *stepRunner) artifactText(ref string) string {
 	if ref == "" {
 		return ""
 	}
@@ -55,7 +55,7 @@ func (s stepRunner) artifactText(ref string) string {
 	return string(values)
 }
 
-func (s stepRunner) artifactValues(ref string) ([]byte, error) {
+func (s *stepRunner) artifactValues(ref string) ([]byte, error) {
 	stepName, rest, _ := strings.Cut(strings.TrimPrefix(ref, "steps."), ".")
 	direction, name, _ := strings.Cut(rest, ".")
 	const maxContainerName = 63

@@ -9,7 +9,7 @@ import (
 )
 
 // runWithBreakpoints runs the command. In debug mode it pauses before it or after a failure.
-func (s stepRunner) runWithBreakpoints(signals <-chan os.Signal) stepExit {
+func (s *stepRunner) runWithBreakpoints(signals <-chan os.Signal) stepExit {
 	if s.pauseBeforeStep {
 		if exit, resumed := s.pauseAtBreakpoint("before the step", "debug-beforestep", ".beforestepexit", signals); !resumed {
 			return exit
@@ -35,7 +35,7 @@ func (s stepRunner) runWithBreakpoints(signals <-chan os.Signal) stepExit {
 // pauseAtBreakpoint waits at a breakpoint until the user runs the continue or the fail-continue
 // script. Both scripts create a file next to the post file. The name of the fail-continue file ends
 // in ".err".
-func (s stepRunner) pauseAtBreakpoint(breakpointName, script, suffix string, signals <-chan os.Signal) (exit stepExit, resumed bool) {
+func (s *stepRunner) pauseAtBreakpoint(breakpointName, script, suffix string, signals <-chan os.Signal) (exit stepExit, resumed bool) {
 	marker, script := s.postFile+suffix, filepath.Join(s.debugDir, "scripts", script)
 	err := errors.Join(
 		makeDir(filepath.Join(s.debugDir, "info", filepath.Base(filepath.Dir(s.postFile)))),
@@ -63,6 +63,6 @@ func (s stepRunner) pauseAtBreakpoint(breakpointName, script, suffix string, sig
 
 // continuesAfterFailureInDebug reports whether the next step runs after a step with breakpoints has failed. That takes an onError
 // that continues, as without breakpoints. Tekton always runs the next step, which could deploy what has failed its tests.
-func (s stepRunner) continuesAfterFailureInDebug(exit stepExit) bool {
+func (s *stepRunner) continuesAfterFailureInDebug(exit stepExit) bool {
 	return s.continueInDebug && !exit.signalled && exit.reason == ""
 }

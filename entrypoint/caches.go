@@ -11,7 +11,7 @@ import (
 
 // useCaches adds the variables for the step's build caches. Call the returned function after the command.
 // unused has a word NAME=VARIABLE for each cache that the step does without because of that variable.
-func (s stepRunner) useCaches() (share func(), unused []string, _ error) {
+func (s *stepRunner) useCaches() (share func(), unused []string, _ error) {
 	step := buildtools.Step{Root: s.cacheRoot, Lasting: slices.Concat(s.workspaceDirs, s.lastingDirs)}
 	var chosen []string
 	for _, entry := range s.caches {

@@ -23,7 +23,7 @@ func sortedNames[V any](files map[string]V) []string {
 //
 // If the missing HOME is in a volume that outlives the pod, such as a workspace, git's files are not copied, because the password
 // would remain there. The files in .docker and .ssh are copied even then, as in Tekton.
-func (s stepRunner) setUpCredentials() error {
+func (s *stepRunner) setUpCredentials() error {
 	files, err := s.credentials.writeFiles()
 	home := os.Getenv("HOME")
 	if err != nil || home == "" {
@@ -50,7 +50,7 @@ func (s stepRunner) setUpCredentials() error {
 
 // recordCopies saves the paths of the credential files in HOME, each followed by a NUL, so that the program transfer uploads none of them.
 // Call it before writing the files, because the step may be killed at any time.
-func (s stepRunner) recordCopies(home string, names []string) error {
+func (s *stepRunner) recordCopies(home string, names []string) error {
 	if s.postFile == "" || len(names) == 0 {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (s stepRunner) recordCopies(home string, names []string) error {
 }
 
 // realDir returns the absolute path, without symlinks, of a directory whose last elements need not exist.
-func (s stepRunner) realDir(dir string) string {
+func (s *stepRunner) realDir(dir string) string {
 	if !filepath.IsAbs(dir) {
 		dir = filepath.Join("/", s.workingDir, dir)
 	}
@@ -74,7 +74,7 @@ func (s stepRunner) realDir(dir string) string {
 	return filepath.Join(s.realDir(filepath.Dir(dir)), filepath.Base(dir))
 }
 
-func (s stepRunner) isMissingInLastingVolume(dir string) bool {
+func (s *stepRunner) isMissingInLastingVolume(dir string) bool {
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 		return false
 	}
@@ -88,7 +88,7 @@ func (s stepRunner) isMissingInLastingVolume(dir string) bool {
 
 // configureGitWithoutHome saves a copy of config, the content of .gitconfig, that points git to the step's credentials directory.
 // Git loads the copy through GIT_CONFIG_PARAMETERS, which works since git 1.7.10. GIT_CONFIG_GLOBAL would need a newer git.
-func (s stepRunner) configureGitWithoutHome(config string) error {
+func (s *stepRunner) configureGitWithoutHome(config string) error {
 	file, logins := s.runDirPath("gitconfig"), filepath.Join(s.credentials.outputDir, ".git-credentials")
 	if err := overwriteFile(file, strings.Replace(config, "helper = store\n", "helper = store --file "+logins+"\n", 1)); err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 
 // execute runs the command to completion in a new process group. It avoids os/exec, whose Wait
 // would race with PID 1's reaping of orphans.
-func (s stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, error) {
+func (s *stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, error) {
 	if s.replaceProcess {
 		return stepExit{}, explainExecError(path, syscall.Exec(path, s.command, os.Environ()))
 	}
@@ -35,7 +35,7 @@ func (s stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, er
 }
 
 // waitForCommand forwards signals and enforces the timeout until the command exits.
-func (s stepRunner) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
+func (s *stepRunner) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
 	exited := make(chan syscall.WaitStatus, 1)
 	go func() { exited <- waitAndReapOrphans(pid) }()
 

@@ -207,7 +207,7 @@ func commandFor(architecture string, command, archWords []string, n uint) []stri
 	return append(own, command[min(n, uint(len(command))):]...)
 }
 
-func (s stepRunner) validate(onError string) error {
+func (s *stepRunner) validate(onError string) error {
 	switch {
 	case s.command[0] == "":
 		return errors.New("-entrypoint is missing: specify the command to run")

@@ -11,7 +11,7 @@ import (
 
 // spawn starts the command in its own process group. A hermetic command gets an empty network
 // namespace. That is created inside a user namespace, so no capability is needed.
-func (s stepRunner) spawn(path string, files []uintptr) (int, error) {
+func (s *stepRunner) spawn(path string, files []uintptr) (int, error) {
 	sys := &syscall.SysProcAttr{Setpgid: true}
 	attr := &syscall.ProcAttr{Env: os.Environ(), Files: files, Sys: sys}
 	// As in Tekton, a step can also enable hermetic mode by setting TEKTON_HERMETIC=1.

@@ -76,7 +76,7 @@ func (s *stepRunner) applyDefaultPaths(index int) {
 }
 
 // markContainerStarted creates the paths that other steps expect, then marks this container as started.
-func (s stepRunner) markContainerStarted() error {
+func (s *stepRunner) markContainerStarted() error {
 	if len(s.stepContainers) == 0 {
 		return nil
 	}
@@ -99,13 +99,13 @@ func lockUntilExit(file string) error {
 }
 
 // createOutputDirs creates the directories for the step's results and artifacts.
-func (s stepRunner) createOutputDirs() error {
+func (s *stepRunner) createOutputDirs() error {
 	return errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), makeDir(filepath.Join(s.metadataDir, filepath.Dir(artifactsFile))))
 }
 
 // createStepSymlinks fills this container's private /tekton/steps with a link to each
 // step's status directory, by name and by index.
-func (s stepRunner) createStepSymlinks() error {
+func (s *stepRunner) createStepSymlinks() error {
 	if s.linksDir == "" {
 		return nil
 	}
@@ -119,6 +119,6 @@ func (s stepRunner) createStepSymlinks() error {
 	return nil
 }
 
-func (s stepRunner) runDirPath(name string) string {
+func (s *stepRunner) runDirPath(name string) string {
 	return filepath.Join(filepath.Dir(s.postFile), name)
 }

@@ -110,7 +110,7 @@ func (f *logFilter) stop(results []messageEntry) (marks string, checked bool) {
 }
 
 // startMasking returns nil if the step has no -mask flag.
-func (s stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) {
+func (s *stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) {
 	if s.maskArgs == nil {
 		return nil, nil //nolint:nilnil // stopMasking accepts nil
 	}
@@ -123,7 +123,7 @@ func (s stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) {
 }
 
 // stopMasking adds to exit what the filter has found in the step's results.
-func (s stepRunner) stopMasking(f *logFilter, exit stepExit) stepExit {
+func (s *stepRunner) stopMasking(f *logFilter, exit stepExit) stepExit {
 	if f == nil {
 		return exit
 	}

@@ -10,7 +10,7 @@ import (
 // pauseAfterFailure lets the user of `millrace run --debug` inspect a failed step, and returns the outcome that the user chooses.
 // If the user chooses "fail", the step keeps its exit code and, unlike after a Tekton breakpoint, later steps are skipped.
 // The program entrypoint/local reports the choice by renaming the file "state" to "resume" (continue) or "resume.err" (fail).
-func (s stepRunner) pauseAfterFailure(exit stepExit, signals <-chan os.Signal) stepExit {
+func (s *stepRunner) pauseAfterFailure(exit stepExit, signals <-chan os.Signal) stepExit {
 	state := strings.Join(append([]string{s.workingDir}, os.Environ()...), "\x00")
 	err := writeNewFile(filepath.Join(s.pauseDir, "state"), state, 0o600)
 	if err == nil {

@@ -92,7 +92,7 @@ func waitForTermination(signals <-chan os.Signal, timeout <-chan time.Time) {
 	}
 }
 
-func (s stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
+func (s *stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
 	switch shouldRun, err := s.substituteResults(); {
 	case err != nil:
 		return stepExit{}, err
@@ -120,7 +120,7 @@ func (s stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error
 
 // createStepFiles creates the step's directories and script. It runs after the earlier steps have
 // finished, so they cannot tamper with these paths.
-func (s stepRunner) createStepFiles() error {
+func (s *stepRunner) createStepFiles() error {
 	if s.metadataDir != "" {
 		if err := makeDir(s.metadataDir); err != nil {
 			return err
@@ -141,13 +141,13 @@ func (s stepRunner) createStepFiles() error {
 }
 
 // allowsNextStep reports whether the command's outcome lets the next step run.
-func (s stepRunner) allowsNextStep(exit stepExit) bool {
+func (s *stepRunner) allowsNextStep(exit stepExit) bool {
 	return exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
 }
 
 // recordExit writes the termination message, the exit code and, last, the post file that starts the
 // next step. It returns the container's exit code.
-func (s stepRunner) recordExit(exit stepExit) int {
+func (s *stepRunner) recordExit(exit stepExit) int {
 	runNext := s.allowsNextStep(exit)
 	exit.writes = s.checkWrites(exit.exitCode)
 	err := s.writeMessage(exit)
@@ -178,7 +178,7 @@ func (s stepRunner) recordExit(exit stepExit) int {
 }
 
 // writePostFile writes the file that the next step waits for. A ".err" suffix makes that step skip its command.
-func (s stepRunner) writePostFile(runNext bool) error {
+func (s *stepRunner) writePostFile(runNext bool) error {
 	switch {
 	case s.postFile == "":
 		return nil

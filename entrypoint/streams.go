@@ -14,7 +14,7 @@ type outputStreams struct {
 	stdout, stderr *outputTee // nil if the stream is not copied to a file
 }
 
-func (s stepRunner) openStreams() (out outputStreams, err error) {
+func (s *stepRunner) openStreams() (out outputStreams, err error) {
 	if s.stdoutPath != "" {
 		if out.stdout, err = s.openTee(os.Stdout, s.stdoutPath); err != nil {
 			return out, fmt.Errorf("copying standard output to %s: %w", s.stdoutPath, err)
@@ -82,7 +82,7 @@ type outputTee struct {
 	copyErr  chan error
 }
 
-func (s stepRunner) openTee(log *os.File, path string) (*outputTee, error) {
+func (s *stepRunner) openTee(log *os.File, path string) (*outputTee, error) {
 	path, err := s.resolveLink(path)
 	if err != nil {
 		return nil, err

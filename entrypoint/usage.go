@@ -162,7 +162,7 @@ func measureUsage(c cgroup) (stop func() string) {
 }
 
 // startMeasuring is like measureUsage, but measures nothing outside a step.
-func (s stepRunner) startMeasuring() (stop func() string) {
+func (s *stepRunner) startMeasuring() (stop func() string) {
 	if s.cgroupRoot == "" || s.postFile == "" {
 		return func() string { return "" }
 	}

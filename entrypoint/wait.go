@@ -19,7 +19,7 @@ type waitInterruptedError struct{ signal syscall.Signal }
 func (e waitInterruptedError) Error() string { return "stopped while waiting: " + e.signal.String() }
 
 // waitUntilRunnable blocks until the step's wait files exist and all step containers have started.
-func (s stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
+func (s *stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
 	if err := waitForFiles(s.waitFiles, s.waitFilesReady, signals); err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func (s stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
 }
 
 // awaitPreviousStart blocks until the previous step's container has started, if there is one.
-func (s stepRunner) awaitPreviousStart(signals <-chan os.Signal) error {
+func (s *stepRunner) awaitPreviousStart(signals <-chan os.Signal) error {
 	var previous stepRunner
 	if i := slices.Index(s.startedFiles(), s.runDirPath(startedFile)); i > 0 {
 		previous.waitFiles = s.startedFiles()[i-1 : i]
@@ -65,7 +65,7 @@ func waitForFiles(files []string, ready func() (bool, error), signals <-chan os.
 
 // waitFilesReady reports whether all wait files exist. It returns errEarlierStepFailed if one
 // exists with ".err" appended.
-func (s stepRunner) waitFilesReady() (bool, error) {
+func (s *stepRunner) waitFilesReady() (bool, error) {
 	allReady := true
 	for _, file := range s.waitFiles {
 		exists, err := s.waitFileReady(file)
@@ -77,7 +77,7 @@ func (s stepRunner) waitFilesReady() (bool, error) {
 	return allReady, nil
 }
 
-func (s stepRunner) waitFileReady(file string) (bool, error) {
+func (s *stepRunner) waitFileReady(file string) (bool, error) {
 	info, err := os.Stat(file) // follows symlinks, which downward API volumes use
 	switch {
 	case err == nil && (!s.waitForContent || info.Size() > 0):

@@ -24,7 +24,7 @@ var errTooManyFiles = errors.New("it has too many files to check")
 
 // checkWrites reports whether anything in the directories of -check_writes has changed since the pod's first command could start.
 // Each line has a name and then "unchanged", "changed PATH" or "unknown REASON". It returns "" if an earlier step may still be running.
-func (s stepRunner) checkWrites(exitCode int) string {
+func (s *stepRunner) checkWrites(exitCode int) string {
 	if len(s.checkedDirs) == 0 {
 		return ""
 	}
