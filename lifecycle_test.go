@@ -72,7 +72,7 @@ func (i *installation) validate(bundle []byte, object string) (*admissionv1.Admi
 		DialContext: i.hooks.dial, DisableKeepAlives: true,
 		TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "millrace-webhook.tekton-pipelines.svc", MinVersion: tls.VersionTLS12},
 	}}
-	body := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","operation":"CREATE",` +
+	body := `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1","operation":"CREATE","namespace":"team",` +
 		`"kind":{"group":"tekton.dev","version":"v1","kind":"Task"},"object":` + object + `}}`
 	resp, err := client.Post("https://millrace/validate", "application/json", strings.NewReader(body))
 	if err != nil {
@@ -137,6 +137,26 @@ func TestWebhookKeepsServingDuringShutdown(t *testing.T) {
 			time.Sleep(3 * time.Second)
 			if _, err := i.validate(bundle, `{}`); err != nil {
 				t.Errorf("a webhook request three seconds after the stop failed: %v", err)
+			}
+		}()
+		synctest.Wait()
+	})
+}
+
+func TestWebhookReadsANamespacesSettingsDuringShutdown(t *testing.T) {
+	installWith(t, apiserver.Config{}, func(i *installation) {
+		i.createTeams()
+		i.createYAML("configmaps", perNamespaceFlag)
+		i.createYAML("configmaps", `{data: {enable-param-enum: "true"}, metadata: {namespace: team, name: tekton-feature-flags,
+  labels: {tekton.dev/pipeline-config: "true", app.kubernetes.io/part-of: tekton-pipelines}}}`)
+	}, func(i *installation) {
+		time.Sleep(5 * time.Second)
+		bundle := i.bundles()["tasks.tekton.dev"]
+		go func() { // the controller is stopped as soon as the enclosing function returns
+			time.Sleep(3 * time.Second)
+			response, err := i.validate(bundle, `{"metadata":{"name":"t"},"spec":{"params":[{"name":"p","enum":["a"]}],"steps":[{"image":"a"}]}}`)
+			if err != nil || !response.Allowed {
+				t.Errorf("three seconds after the stop, the webhook answers %v, %v", response, err)
 			}
 		}()
 		synctest.Wait()

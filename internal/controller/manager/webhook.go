@@ -76,15 +76,17 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "certificate", Trace: trace})
 	watch(queue)
 	h.certificateQueue = queue
+	// The server answers for some seconds after ctx has ended, and needs the API server for that. Each request has its own timeout.
+	serving := context.WithoutCancel(ctx)
 	options := func(v *settings.Values) validation.Options {
 		o := AdmissionOptions(cfg, v)
-		o.CheckResolver = api.Resolvers.Checker(ctx, cfg.MayResolve)
+		o.CheckResolver = api.Resolvers.Checker(serving, cfg.MayResolve)
 		return o
 	}
 	h.cfg = webhook.Config{
 		Options: func() validation.Options { return options(api.Settings.Now()) },
 		NamespaceOptions: func(namespace string, latest bool) (validation.Options, error) {
-			if err := api.Namespaces.Load(ctx, namespace, latest); err != nil {
+			if err := api.Namespaces.Load(serving, namespace, latest); err != nil {
 				return validation.Options{}, err
 			}
 			return options(api.Namespaces.Now(namespace).Values), nil
@@ -95,7 +97,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 		h.cfg.GetRun = func(kind string, key types.NamespacedName) (metav1.Object, error) {
 			request := api.Tekton.Get().Namespace(key.Namespace).Resource(strings.ToLower(kind)+"s").Name(key.Name).Timeout(2*time.Second).
 				SetHeader("Accept", "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1")
-			raw, err := call.Body(request.MaxRetries(0).Do(ctx))
+			raw, err := call.Body(request.MaxRetries(0).Do(serving))
 			if err != nil {
 				return nil, err
 			}
