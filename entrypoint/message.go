@@ -109,7 +109,7 @@ func (s *stepRunner) withErrorEntry(statusEntries []messageEntry, err error, exi
 	if large, ok := errors.AsType[*messageTooLargeError](err); ok {
 		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", large.sizes(), large.limit)
 		if !s.allowsNextStep(exit) {
-			text += ", and the step has also failed by itself"
+			text += fmt.Sprintf(", and the step has also failed with exit code %d", exit.exitCode)
 		}
 	}
 	for ; text != ""; text = text[:len(text)*9/10] {

@@ -77,13 +77,16 @@ func TestLastStepThatRunsFailsOnAPostponedResult(t *testing.T) {
 }
 
 func TestFailedStepMakesAPostponedResultFinal(t *testing.T) {
-	const entry = largeEntry + ", and the step has also failed by itself"
-	for script, flags := range map[string][]string{"exit 3": nil, "sleep 600": {"-timeout", "10ms"}} {
+	const entry = largeEntry + ", and the step has also failed with exit code "
+	for _, c := range []struct {
+		script, code string
+		flags        []string
+	}{{script: "exit 3", code: "3"}, {script: "sleep 600", code: "1", flags: []string{"-timeout", "10ms"}}} {
 		p := newPod(t)
-		steps := p.withShare(writeLarge, script, writeSmall)
-		steps[1].with(flags...)
+		steps := p.withShare(writeLarge, c.script, writeSmall)
+		steps[1].with(c.flags...)
 		p.runAll(0, exitFailed, exitFailed)
-		equal(t, script, steps[1].entries()["3/TooLarge"], entry)
+		equal(t, c.script, steps[1].entries()["3/TooLarge"], entry+c.code)
 		steps[2].wantMessage("3/Reason", "Skipped")
 	}
 }
