@@ -23,15 +23,16 @@ func TestLintAgreesWithTheRecordedOutcomes(t *testing.T) {
 	recordings, _ := filepath.Glob(root + "test/parity/*/expected.json")
 	checked := 0
 	for _, recording := range recordings {
-		var cfg Config
-		switch directory := filepath.Base(filepath.Dir(recording)); directory {
-		case "released": // its inputs are not in this repository
+		directory := filepath.Base(filepath.Dir(recording))
+		if directory == "released" { // its inputs are not in this repository
 			continue
-		case "alpha":
-			cfg.Admission = validation.Options{Alpha: true, Artifacts: true, ParamEnum: true, CEL: true}
 		}
 		for name, outcome := range read(recording) {
 			path := filepath.Join(filepath.Dir(recording), name)
+			var cfg Config
+			if directory == "alpha" || strings.Contains(require.ReadFile(t, path), "# alpha:") { // it was recorded with these flags
+				cfg.Admission = validation.Options{Alpha: true, Artifacts: true, ParamEnum: true, CEL: true}
+			}
 			maps.Copy(outcome, differences[strings.TrimPrefix(path, root)])
 			report, err := Check([]string{path}, nil, cfg)
 			require.NoError(t, err)

@@ -1,6 +1,7 @@
 package settings_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -24,11 +25,11 @@ func FuzzSettings(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key, value string) {
 		runs, pipelines, complaints := load(map[string]string{key: value}, map[string]string{key: value})
 		for _, c := range complaints {
-			trimmed := strings.TrimSpace(value)
+			want := strings.TrimSpace(value)
 			if slices.ContainsFunc(settings.Keys(), func(k settings.Key) bool { return k.ConfigMap == c.ConfigMap && k.Name == key && k.Type() == "YAML" }) {
-				trimmed = strings.TrimRight(value, " \t\r\n") // the first line's indentation is part of a YAML value
+				want = blankLinesWithTabs.ReplaceAllString(value, "\n") // the indentation and the final newline are part of a YAML value
 			}
-			if c.Key != key || c.Value != trimmed {
+			if c.Key != key || c.Value != want {
 				t.Errorf("setting %s to %q gave the complaint %+v, want one about that key and value", key, value, c)
 			}
 			if c.Fault == settings.Invalid && c.Wants == "" {
@@ -40,6 +41,8 @@ func FuzzSettings(f *testing.F) {
 		}
 	})
 }
+
+var blankLinesWithTabs = regexp.MustCompile(`\n *\t\s*$`)
 
 // outOfRange describes the first setting that is outside its valid range, or returns "".
 func outOfRange(runs taskrun.Config, pipelines pipelinerun.Config) string {
