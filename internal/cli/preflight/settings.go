@@ -92,11 +92,15 @@ func (c *checker) reportComplaint(namespace string, complaint settings.Complaint
 	}
 }
 
+// settingsAreInEffect reports whether Millrace already runs with the settings that are being checked.
+func (c *checker) settingsAreInEffect() bool {
+	return c.hasReplacedTekton() && c.millrace.Namespace == c.Namespace
+}
+
 // checkChangedDefaults reports each unset flag whose default in the installed Tekton is, or may be, another than Millrace's.
 func (c *checker) checkChangedDefaults(flags map[string]string) {
-	alreadyInEffect := c.hasReplacedTekton() && c.millrace.Namespace == c.Namespace
 	nothingToMigrate := c.tekton == nil && len(flags) == 0
-	if alreadyInEffect || nothingToMigrate {
+	if c.settingsAreInEffect() || nothingToMigrate {
 		return
 	}
 	var installed *version.Version // nil if it is unknown which Tekton reads these flags
@@ -130,6 +134,9 @@ func (c *checker) checkNamespaceSettings(ctx context.Context, planned config.Con
 			byNamespace[found.Namespace] = append(byNamespace[found.Namespace], found)
 		}
 	}
+	for _, found := range c.listConfigMaps(ctx, "labelSelector", settings.NamespaceLabel, settings.IsMisnamed) {
+		byNamespace[found.Namespace] = append(byNamespace[found.Namespace], found)
+	}
 	c.namespaceOptions = map[string]validation.Options{}
 	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		n := values.InNamespace(byNamespace[namespace], c.Namespace)
@@ -156,22 +163,26 @@ func (c *checker) reportNamespace(namespace string, n *settings.Namespace) {
 				applied = append(applied, key)
 			}
 		}
-		if len(applied) > 0 {
+		if len(applied) > 0 && !c.settingsAreInEffect() {
 			c.report.addFinding(Warning, "ConfigMap "+namespace+"/"+name, "Millrace applies "+strings.Join(applied, ", ")+" to the runs of this namespace",
-				"no change is needed, unless the ConfigMaps have an invalid value: Tekton then ignores all of their keys")
+				"check that these keys should apply: Tekton ignores all of them if one has an invalid value")
 		}
 	}
 	for _, p := range n.Problems {
-		c.report.addFinding(Warning, "ConfigMap "+namespace+"/"+p.Source.Name, p.Message, "make that change, or remove what has no effect")
+		c.report.addFinding(Warning, "ConfigMap "+namespace+"/"+p.Source.Name, p.Message, "correct it, or remove it")
 	}
 }
 
 // configMapsNamed returns the ConfigMaps with this name in all namespaces.
-func (c *checker) configMapsNamed(ctx context.Context, name string) (found []corev1.ConfigMap) {
+func (c *checker) configMapsNamed(ctx context.Context, name string) []corev1.ConfigMap {
+	return c.listConfigMaps(ctx, "fieldSelector", "metadata.name="+name, func(configMap *corev1.ConfigMap) bool { return configMap.Name == name })
+}
+
+func (c *checker) listConfigMaps(ctx context.Context, param, selector string, keep func(*corev1.ConfigMap) bool) (found []corev1.ConfigMap) {
 	const path = "/api/v1/configmaps"
-	request := func() *rest.Request { return c.newGetRequest(path).Param("fieldSelector", "metadata.name="+name) }
-	c.reportUnreadable(impact{warns: allSteps}, path+" named "+name, cluster.Each(ctx, request, func(configMap *corev1.ConfigMap) {
-		if configMap.Name == name {
+	request := func() *rest.Request { return c.newGetRequest(path).Param(param, selector) }
+	c.reportUnreadable(impact{warns: allSteps}, path+" with "+selector, cluster.Each(ctx, request, func(configMap *corev1.ConfigMap) {
+		if keep(configMap) {
 			found = append(found, *configMap)
 		}
 	}))

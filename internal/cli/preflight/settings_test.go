@@ -19,6 +19,7 @@ func TestPreflightNamesTheSettingsOfNamespacesAndOfArtifactStorage(t *testing.T)
 			`{metadata: {namespace: team, name: tekton-config-defaults, `+labels+`}, data: {default-service-account: limited, default-timeout-minutes: "240"}}`,
 			`{metadata: {namespace: team, name: tekton-feature-flags, `+labels+`}, data: {coschedule: disabled, max-result-size: "1"}}`,
 			`{metadata: {namespace: team, name: config-artifact-storage}, data: {insecure: "true"}}`,
+			`{metadata: {namespace: team, name: tekton-feature-flag, `+labels+`}}`,
 			`{metadata: {namespace: bare, name: tekton-feature-flags}, data: {coschedule: disabled}}`)
 	// The namespace ci stands in for Tekton's, whatever else the cluster runs.
 	for _, installed := range []string{"", tektonWith(1), deployments(millraceIn("full"))} {
@@ -31,6 +32,7 @@ func TestPreflightNamesTheSettingsOfNamespacesAndOfArtifactStorage(t *testing.T)
 			"team/tekton-config-defaults: Millrace applies default-service-account, default-timeout-minutes to",
 			"team/tekton-feature-flags: Millrace applies coschedule to",
 			"team/tekton-feature-flags: max-result-size has no effect, because the cluster's non-overridable-fields lists it",
+			"team/tekton-feature-flag: it has no effect: name it tekton-feature-flags or",
 			"bare/tekton-feature-flags: it has no effect: add the labels",
 		} {
 			require.Contains(t, got, want)

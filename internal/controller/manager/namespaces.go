@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
 	"millrace/indexer"
@@ -97,8 +95,7 @@ func (n *Namespaces) Load(ctx context.Context, namespace string, latest bool) er
 	if err != nil {
 		return fmt.Errorf("read the settings of the namespace %s, because per-namespace-configuration is on: %w", namespace, err)
 	}
-	next.resourceVersion = list.ResourceVersion
-	next.configMaps = slices.DeleteFunc(list.Items, func(c corev1.ConfigMap) bool { return !slices.Contains(settings.NamespaceNames(), c.Name) })
+	next.configMaps, next.resourceVersion = list.Items, list.ResourceVersion
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -148,11 +145,9 @@ func (n *Namespaces) configMapsLocked(namespace string) (versions map[string]str
 		}
 		return versions, func() []corev1.ConfigMap { return l.configMaps }
 	}
-	var objects []*wire.Object
-	for _, name := range settings.NamespaceNames() {
-		if o, ok := n.cache.Object(types.NamespacedName{Namespace: namespace, Name: name}); ok {
-			versions[name], objects = o.ResourceVersion(), append(objects, o)
-		}
+	objects := n.cache.Objects(namespace)
+	for _, o := range objects {
+		versions[o.Key().Name] = o.ResourceVersion()
 	}
 	return versions, func() (configMaps []corev1.ConfigMap) {
 		for _, o := range objects {

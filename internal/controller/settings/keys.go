@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
+
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/controller/config/option"
@@ -169,7 +171,7 @@ func (v *Values) bindKeys() []Key {
 			option.Text(&v.DefaultServiceAccount, "default")},
 		{defaults, "default-managed-by-label-value", NextPod,
 			"Sets the value of the label `app.kubernetes.io/managed-by` on TaskRuns and their pods.",
-			option.Text(&v.ManagedByLabel, "tekton-pipelines")},
+			option.Of(&v.ManagedByLabel, "tekton-pipelines", "string", parseLabelValue, func(text string) string { return text })},
 		{defaults, "default-max-matrix-combinations-count", NextTask,
 			"Limits the number of runs that one [matrix](../use/concepts.md#matrix) may create.",
 			option.Number(&v.MaxMatrix, 256, 1, math.MaxInt32)},
@@ -275,6 +277,13 @@ func formatMinutes(d time.Duration) string {
 func parseRepository(text string) (string, error) {
 	if text != "" && !validation.IsRepository(text) {
 		return "", errors.New("want REGISTRY/PATH without a scheme or tag; the only variable is " + crds.RepositoryNamespaceVariable)
+	}
+	return text, nil
+}
+
+func parseLabelValue(text string) (string, error) {
+	if len(content.IsLabelValue(text)) > 0 {
+		return "", errors.New("want a label value: at most 63 letters, digits, dashes, underscores and dots, with a letter or digit at each end")
 	}
 	return text, nil
 }

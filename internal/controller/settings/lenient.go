@@ -83,6 +83,7 @@ func acceptedByTekton(k Key, text string) bool {
 		_, err := time.ParseDuration(text)
 		return err == nil
 	default:
-		return k.Name == "enable-informer-cache-transforms" // Tekton does not validate this setting at startup
+		// Tekton does not validate these settings at startup.
+		return k.Name == "enable-informer-cache-transforms" || k.Name == "default-managed-by-label-value"
 	}
 }

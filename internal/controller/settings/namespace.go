@@ -27,9 +27,17 @@ const (
 // NamespaceNames returns the names of a namespace's ConfigMaps. If both set the same annotation, the first wins.
 func NamespaceNames() []string { return []string{NamespaceFeatureFlags, NamespaceConfigDefaults} }
 
+// NamespaceLabel marks a ConfigMap as one that holds settings of its namespace.
+const NamespaceLabel = "tekton.dev/pipeline-config"
+
+// IsMisnamed reports whether a ConfigMap has NamespaceLabel, but none of the names that go with it.
+func IsMisnamed(c *corev1.ConfigMap) bool {
+	return c.Labels[NamespaceLabel] != "" && !slices.Contains(NamespaceNames(), c.Name) && c.Name != ConfigArtifactStorage
+}
+
 // NamespaceLabels returns the labels without which a namespace's ConfigMap has no effect.
 func NamespaceLabels() labels.Set {
-	return labels.Set{"tekton.dev/pipeline-config": "true", "app.kubernetes.io/part-of": "tekton-pipelines"}
+	return labels.Set{NamespaceLabel: "true", "app.kubernetes.io/part-of": "tekton-pipelines"}
 }
 
 // DefaultsAccount is the ServiceAccount whose annotations are defaults for the runs of its namespace. Every namespace has one,
@@ -64,7 +72,7 @@ type Problem struct {
 	Key, Message string
 }
 
-// InNamespace applies the ConfigMaps of one namespace to the cluster's values. It skips those that are not in NamespaceNames.
+// InNamespace applies the ConfigMaps of one namespace to the cluster's values. It skips those that hold no settings.
 // Unlike Tekton, it applies the valid entries even if another entry is invalid.
 func (v *Values) InNamespace(configMaps []corev1.ConfigMap, systemNamespace string) *Namespace {
 	n := &Namespace{Values: v}
@@ -88,6 +96,11 @@ func (v *Values) InNamespace(configMaps []corev1.ConfigMap, systemNamespace stri
 			if !isDocumentation(key) {
 				n.applyEntry(source, key, data[key], keys)
 			}
+		}
+	}
+	for i := range configMaps {
+		if c := &configMaps[i]; IsMisnamed(c) {
+			n.addProblemf(Source{Kind: "ConfigMap", Name: c.Name}, "", "it has no effect: name it %s", strings.Join(NamespaceNames(), " or "))
 		}
 	}
 	return n

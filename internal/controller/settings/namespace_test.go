@@ -160,3 +160,25 @@ func TestActiveKeysOfArtifactStorageAreReportedAsUnsupported(t *testing.T) {
 		{ConfigMap: settings.ConfigArtifactStorage, Key: "oci.tagPattern", Value: "x", UID: "1", Fault: settings.NotServed},
 	})
 }
+
+func TestInvalidLabelValueIsIgnored(t *testing.T) {
+	invalid := data{"default-managed-by-label-value": "team a"}
+	n := clusterWith(nil, data{"default-managed-by-label-value": "ci"}).InNamespace(teamConfigMaps(nil, invalid), "")
+	require.Equal(t, n.Values.ManagedByLabel, "ci")
+	require.Contains(t, n.Problems[0].Message, "want a label value")
+
+	c, _, complaints := load(nil, invalid)
+	if len(complaints) != 1 || complaints[0].NeverGood || c.ManagedByLabel != "tekton-pipelines" {
+		t.Errorf("got %q and %+v, want the default and one complaint that does not block startup", c.ManagedByLabel, complaints)
+	}
+}
+
+func TestLabelledConfigMapWithAnotherNameIsReported(t *testing.T) {
+	n := clusterWith(nil, nil).InNamespace([]corev1.ConfigMap{
+		{Namespace: "team", Name: "config-defaults", Labels: settings.NamespaceLabels(), Data: data{"default-timeout-minutes": "20"}},
+		{Namespace: "team", Name: "kube-root-ca.crt"},
+	}, "")
+	require.Equal(t, n.Values.DefaultTimeout, time.Hour)
+	_, warnings := forNewRun(t, n, crds.KindTaskRun, nil)
+	require.Equal(t, warnings, []string{"ConfigMap config-defaults: it has no effect: name it tekton-feature-flags or tekton-config-defaults"})
+}

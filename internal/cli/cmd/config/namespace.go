@@ -3,9 +3,7 @@ package config
 import (
 	"context"
 	"fmt"
-	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -16,7 +14,7 @@ import (
 // annotationRows takes the place of a ConfigMap's name in the rows for default annotations.
 const annotationRows = "annotations"
 
-// readNamespace gets the ConfigMaps by name, so that it also finds one that lacks the labels.
+// readNamespace lists all ConfigMaps, so that it also finds one that lacks the labels or has a wrong name.
 func readNamespace(ctx context.Context, core typedcorev1.CoreV1Interface, namespace string, cluster *settings.Values, systemNamespace string,
 ) (*settings.Namespace, error) {
 	account, err := core.ServiceAccounts(namespace).Get(ctx, settings.DefaultsAccount, metav1.GetOptions{})
@@ -25,16 +23,11 @@ func readNamespace(ctx context.Context, core typedcorev1.CoreV1Interface, namesp
 	} else if err != nil {
 		return nil, fmt.Errorf("read ServiceAccount %s/%s: %w", namespace, settings.DefaultsAccount, err)
 	}
-	var configMaps []corev1.ConfigMap
-	for _, name := range settings.NamespaceNames() {
-		switch configMap, err := core.ConfigMaps(namespace).Get(ctx, name, metav1.GetOptions{}); {
-		case err == nil:
-			configMaps = append(configMaps, *configMap)
-		case !apierrors.IsNotFound(err):
-			return nil, fmt.Errorf("read ConfigMap %s/%s: %w", namespace, name, err)
-		}
+	configMaps, err := core.ConfigMaps(namespace).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("list the ConfigMaps of the namespace %s: %w", namespace, err)
 	}
-	return cluster.InNamespace(configMaps, systemNamespace).WithAccount(account.Annotations), nil
+	return cluster.InNamespace(configMaps.Items, systemNamespace).WithAccount(account.Annotations), nil
 }
 
 // withNamespace puts a namespace's values into the cluster's rows. It adds a row for each default annotation, and for each problem.
@@ -52,7 +45,7 @@ func withNamespace(rows []configMapKeyReport, namespace string, n *settings.Name
 	}
 	for _, p := range n.Problems {
 		row := configMapKeyReport{ConfigMap: annotationRows, Key: p.Key, From: from(p.Source), Problem: p.Message}
-		if slices.Contains(settings.NamespaceNames(), p.Source.Name) {
+		if p.Source.Kind == "ConfigMap" {
 			row.ConfigMap = p.Source.Name
 		}
 		rows = append(rows, row)
