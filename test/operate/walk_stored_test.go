@@ -55,6 +55,9 @@ func storedContent(object unstructured.Unstructured) (_ map[string]any, final bo
 		return object.Object, true
 	}
 	status, _, _ := unstructured.NestedMap(object.Object, "status")
-	delete(status, "sidecars") // they stop after the run has completed
+	if status["sidecars"] != nil { // they stop after the run has completed, and Millrace's write of that adds observedGeneration
+		delete(status, "sidecars")
+		delete(status, "observedGeneration")
+	}
 	return map[string]any{"uid": object.GetUID(), "spec": object.Object["spec"], "status": status}, status["completionTime"] != nil
 }

@@ -111,7 +111,8 @@ internal/engine/features/restores: [crds, internal/base/velero, internal/engine/
   internal/engine/pipelinerun/planner, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/planner]
 internal/engine/features/takeover: [crds, internal/base/collect, internal/base/notes, internal/engine/beside, internal/engine/legacy,
   internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo,
-  internal/engine/placement, internal/engine/taskrun, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/engine/taskrun/taskspec]
+  internal/engine/placement, internal/engine/taskrun, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/workspace]
 internal/engine/features/usage: [crds, internal/base/collect, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
   internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/stepusage]
 internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/engine/taskrun/layout, internal/engine/variables]

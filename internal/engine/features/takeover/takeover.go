@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/taskrun"
 	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/engine/taskrun/workspace"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
@@ -53,6 +54,7 @@ func convertStatus(pl *taskplanner.Planner) (taskplanner.Plan, bool) {
 	switch {
 	case lastWrittenByTekton(pl.Run) && next.Annotations[crds.StatusTakenOver] == "":
 		next.Annotations = collect.Merged(next.Annotations, map[string]string{crds.StatusTakenOver: crds.EngineTekton})
+		next.TaskSpec = workspace.WithTektonVolumes(pl.Run)
 		if next.PodName == "" && len(next.RetriesStatus) > 0 { // Tekton keeps the failed attempt's containers until the next pod exists
 			if status.StepsStarted(next.Steps) {
 				next.Annotations = taskplanner.AnnotationsWithPVCsInUse(pl.Run, next.Annotations, pl.Config.Task.Workspaces)
