@@ -171,7 +171,7 @@ func TestSchemasRejectMistakes(t *testing.T) {
 		v1 + "kind: Pipeline, spec: {tasks: [{name: a, pipelineSpec: {tasks: [{name: b, retris: 1}]}}]}": "'retris' not allowed",
 		v1 + "kind: Pipeline, spec: {tasks: [{retries: 1}]}":                                             "missing property 'name'",
 		v1 + "kind: Pipelinerun":                                                                         "must be one of",
-		v1 + "kind: CustomRun":                                                                           "must be one of",
+		v1 + "kind: CustomRun":                                                                           "must be 'tekton.dev/v1beta1'",
 		"apiVersion: tekton.dev/v2, kind: Task":                                                          "must be one of",
 		"apiVersion: tekton.dev/v1beta1, kind: StepAction, spec: {imag: a}":                              "'imag' not allowed",
 		"apiVersion: tekton.dev/v1beta1, kind: Task, spec: {steps: {}}":                                  "got object",
