@@ -148,6 +148,10 @@ func deepenTaskSpec(in, out *crds.TaskSpec) {
 	for i := range in.Results {
 		deepenTaskResult(&in.Results[i], &out.Results[i])
 	}
+	if in.Artifacts != nil {
+		out.Artifacts = new(*in.Artifacts)
+		deepenArtifactDeclarations(&(*in.Artifacts), &(*out.Artifacts))
+	}
 }
 
 func deepenPodTemplate(in, out *crds.PodTemplate) {
@@ -367,6 +371,10 @@ func deepenStep(in, out *crds.Step) {
 	for i := range in.Results {
 		deepenStepResult(&in.Results[i], &out.Results[i])
 	}
+	if in.Artifacts != nil {
+		out.Artifacts = new(*in.Artifacts)
+		deepenStepArtifacts(&(*in.Artifacts), &(*out.Artifacts))
+	}
 	out.When = slices.Clone(in.When)
 	for i := range in.When {
 		deepenWhenExpression(&in.When[i], &out.When[i])
@@ -448,6 +456,11 @@ func deepenTaskResult(in, out *crds.TaskResult) {
 	}
 }
 
+func deepenArtifactDeclarations(in, out *crds.ArtifactDeclarations) {
+	out.Inputs = slices.Clone(in.Inputs)
+	out.Outputs = slices.Clone(in.Outputs)
+}
+
 func deepenContainerState(in, out *crds.ContainerState) {
 	if in.Waiting != nil {
 		out.Waiting = new(*in.Waiting)
@@ -479,6 +492,10 @@ func deepenRef(in, out *crds.Ref) {
 
 func deepenStepResult(in, out *crds.StepResult) {
 	out.Properties = maps.Clone(in.Properties)
+}
+
+func deepenStepArtifacts(in, out *crds.StepArtifacts) {
+	out.Outputs = slices.Clone(in.Outputs)
 }
 
 func deepenWhenExpression(in, out *crds.WhenExpression) {
