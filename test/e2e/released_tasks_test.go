@@ -33,8 +33,13 @@ func TestRunSucceedsOnceTheQuotaRejectingItsPodIsDeleted(t *testing.T) {
 }
 
 func TestRerunKeepsPipelineDescriptionAndResultsOfReusedTasks(t *testing.T) {
-	t.Parallel()
 	s := newSpace(t)
+	s.configure("feature-flags", "keep-status-spec-descriptions=true", "enable-param-enum=true")
+	eventually(t, "the flags to apply", func() bool { // admission shows only the second flag, but both arrive together
+		_, err := s.try(runYAML("TaskRun", "probe", "taskSpec: {params: [{name: p, enum: [a], default: a}], steps: [{image: busybox}]}"),
+			"create", "--dry-run=server", "-f", "-")
+		return err == nil
+	})
 	s.create(`
 apiVersion: tekton.dev/v1
 kind: PipelineRun

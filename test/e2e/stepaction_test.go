@@ -5,6 +5,8 @@ package e2e
 import (
 	"fmt"
 	"testing"
+
+	"millrace/test/util/require"
 )
 
 func reportingAction(version, by string) string {
@@ -27,6 +29,6 @@ func TestSharedTaskRunsTheStepActionOfItsOwnNamespace(t *testing.T) {
 	team.wantField("taskrun/run-shared", ".status.results[0].value", "platform")
 	team.wantField("taskrun/run-shared", ".status.resolvedTaskNamespace", platform.ns)
 	team.wantField("taskrun/run-own", ".status.steps[0].results[0].value", "team")
-	team.wantField("stepactions.v1.tekton.dev/scan", ".spec.image", "busybox")
-	platform.wantField("stepactions.v1alpha1.tekton.dev/scan", ".spec.image", "busybox")
+	require.Contains(t, team.must("get", "stepactions.v1.tekton.dev/scan", "-o", "yaml"), "printf team")
+	require.Contains(t, platform.must("get", "stepactions.v1alpha1.tekton.dev/scan", "-o", "yaml"), "printf platform")
 }
