@@ -31,9 +31,6 @@ func unused() map[string]string {
 		"create tokenreviews.authentication.k8s.io":        "needed for remote access to /debug, which test/e2e covers",
 		"create subjectaccessreviews.authorization.k8s.io": "likewise",
 
-		"list configmaps":  "no simulation turns on per-namespace-configuration: namespaces_test.go does",
-		"watch configmaps": "likewise",
-
 		"get persistentvolumes": "the model has no PersistentVolumes: TestPrestartedStepsSeeTheSameFiles needs the permission",
 
 		"create stepactions.tekton.dev": "a dry run of a remote StepAction: test/e2e has one",
@@ -72,8 +69,9 @@ func TestRBACGrantsOnlyUsedPermissions(t *testing.T) {
 		}
 	}
 	// Simulations disable the webhook because its TLS keys are random, so run it separately to record the permissions that it uses.
+	readNamespaces := func(i *installation) { i.createYAML("configmaps", perNamespaceFlag) } // no simulation turns on that flag
 	for _, noWatchList := range []bool{false, true} {
-		for _, e := range install(t, apiserver.Config{NoWatchList: noWatchList}, func(*installation) { time.Sleep(5 * time.Second) }) {
+		for _, e := range installWith(t, apiserver.Config{NoWatchList: noWatchList}, readNamespaces, func(*installation) { time.Sleep(5 * time.Second) }) {
 			if e.Actor == "millrace" {
 				useOf(t, e.Request, used)
 			}
@@ -180,6 +178,19 @@ func TestRBACForOneNamespaceGrantsOnlyUsedPermissions(t *testing.T) {
 	}
 	if ended < 100 || left < 50 {
 		t.Errorf("%d runs completed and %d were ignored, want at least 100 and 50", ended, left)
+	}
+	setup := func(i *installation) { // no simulation turns on per-namespace-configuration
+		i.flags = []string{"--watch-namespace=" + watchedNamespace}
+		i.createYAML("configmaps", perNamespaceFlag)
+	}
+	for _, noWatchList := range []bool{false, true} {
+		for _, e := range installWith(t, apiserver.Config{NoWatchList: noWatchList}, setup, func(*installation) { time.Sleep(5 * time.Second) }) {
+			for _, g := range grants {
+				if e.Actor == "millrace" && g.Resource == "configmaps" && g.Allows(e.Request) {
+					used[g]++
+				}
+			}
+		}
 	}
 	excused := unused()
 	for _, right := range []string{
