@@ -10,6 +10,7 @@ import (
 
 // TestUpgradeKeepsRegistryWorkspaces starts runs on an earlier release, and then upgrades Millrace with the shell command in $UPGRADE.
 // $HAS_RECORDS is set if that release has caches, shared pins and reuse, and $HAS_REPORTS if it has kept logs and usage figures.
+// $HAS_READS is set if it records the logins that a task has read.
 func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	if os.Getenv("UPGRADE") == "" {
 		t.Skip("run make e2e-install")
@@ -42,8 +43,12 @@ func TestUpgradeKeepsRegistryWorkspaces(t *testing.T) {
 	s.completes("pipelinerun/r", "", "Succeeded")
 	s.wantOut("r-join", "before\nduring\nafter\nsibling\ndir\nfile\n750")
 	rerun := s.rerunFailed(program(t), "failed")
-	s.completes("pipelinerun/"+rerun, "", "Succeeded", "has a login that a succeeded task did not record") // so it may have changed
-	s.wantOut(rerun+"-b", rerun+"-a")
+	message, writer := "has a login that a succeeded task did not record", rerun+"-a" // so the login may have changed
+	if os.Getenv("HAS_READS") != "" {
+		message, writer = `reused from PipelineRun "failed": a`, "failed-a"
+	}
+	s.completes("pipelinerun/"+rerun, "", "Succeeded", message)
+	s.wantOut(rerun+"-b", writer)
 	checkRecords()
 	checkReports()
 }

@@ -26,6 +26,7 @@ upgrade_from() {
   unpack_registry
   [ ! -d ".build/releases/$1/internal/buildcache" ] || export HAS_RECORDS=1
   [ ! -d ".build/releases/$1/internal/stepusage" ] || export HAS_REPORTS=1
+  ! grep -rqF millrace.dev/reads ".build/releases/$1/crds" || export HAS_READS=1
   UPGRADE="$root/test/parity/releases.sh install" go test -count=1 -timeout 1h -tags e2e -v ./test/e2e -run '^TestUpgradeKeepsRegistryWorkspaces$' |
     tee .build/upgrade-registry.log
   grep -q '^--- PASS' .build/upgrade-registry.log || die "the test did not run, so nothing was upgraded"
