@@ -56,7 +56,8 @@
 //     all results after the last step, or only the size of a result that exceeds -max_size.
 //     With -overflow_up_to, a message that still does not fit goes to the log.
 //  18. `entrypoint sidecar` runs a sidecar's command and stops it after the last step. It then exits
-//     with 0 and reports the command's exit code in the termination message.
+//     with 0 and reports the command's exit code in the termination message. With -control, another
+//     container decides when to stop and kill the command, and a lock shows whether it can still run.
 //  19. `entrypoint await FILE N` runs step N of a prestarted pod. Until FILE has content, it only
 //     handles signals. FILE holds a JSON array whose element N may have "env" and "args". Both are
 //     final and never expanded; a number in "args" selects one of the container's own arguments.

@@ -49,3 +49,11 @@ func TestSIGTERMMakesEntrypointExitEarlyDespiteTheMinLifetimeFlag(t *testing.T) 
 	p.must(c.Process.Signal(syscall.SIGTERM))
 	equal(t, "exit status", c.exit(), 3)
 }
+
+func TestNativeSidecarExitsWhenItsScriptHandlesTheStopSignal(t *testing.T) {
+	p := newPod(t)
+	c := p.sh("trap 'exit 0' TERM"+idle, "-stay").start()
+	p.waitForFile("workspace", "up")
+	p.must(c.Process.Signal(syscall.SIGTERM))
+	equal(t, "exit status", c.exit(), 0)
+}

@@ -69,7 +69,7 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 	exit.edits = checkEdits()
 	status := s.recordExit(exit)
 	switch {
-	case s.keepAliveAfterSuccess && status == 0:
+	case s.keepAliveAfterSuccess && status == 0 && !exit.signalled:
 		waitForTermination(signals, nil)
 	case s.minLifetime > 0 && !exit.signalled:
 		waitForTermination(signals, time.After(time.Until(earliestExit)))

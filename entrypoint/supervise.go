@@ -17,10 +17,14 @@ const exitStartError = 128
 // 0, so that the pod can succeed, and reports the command's exit code in the termination message.
 // If the command exits earlier, the container exits with the command's code. It can also mask the command's log.
 type sidecarSupervisor struct {
-	lastPostFile    string // empty if the kubelet stops the sidecar
+	stopFile        string // empty if the kubelet stops the sidecar
+	control         string // set if another container stops the sidecar; see runControlled
+	native          bool
 	maskArgs        []string
 	terminationPath string
 	stopSignal      int
+	preStop         []string
+	preStopSleep    time.Duration
 	gracePeriod     time.Duration
 	command         []string
 }
@@ -29,15 +33,22 @@ func parseSupervisorFlags(args []string) (sidecarSupervisor, error) {
 	var s sidecarSupervisor
 	f := flag.NewFlagSet("sidecar", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
-	f.StringVar(&s.lastPostFile, "stop_file", "", "stop the command when this `file` exists, with or without .err")
+	f.StringVar(&s.stopFile, "stop_file", "", "stop the command when this `file` exists, with or without .err")
+	f.StringVar(&s.control, "control", "", "`prefix` of the files with which another container stops the command")
+	f.BoolVar(&s.native, "stay", false, "with -control: keep the container running after the command is stopped")
 	f.StringVar(&s.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
 	f.IntVar(&s.stopSignal, "stop_signal", int(syscall.SIGTERM), "`number` of the signal that stops the command")
+	f.Func("pre_stop", "a `word` of the command to run before the stop signal; may be repeated", repeatedFlag(&s.preStop))
+	f.DurationVar(&s.preStopSleep, "pre_stop_sleep", 0, "how long to wait before the stop signal")
 	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
 	f.DurationVar(&s.gracePeriod, "grace", 30*time.Second, "how long to wait before killing the command")
 	if err := f.Parse(args); err != nil {
 		return s, err
 	}
-	if s.command = f.Args(); len(s.command) == 0 || s.lastPostFile == "" && s.maskArgs == nil {
+	if s.control != "" {
+		s.stopFile = s.control + ".stop"
+	}
+	if s.command = f.Args(); len(s.command) == 0 || s.stopFile == "" && s.maskArgs == nil {
 		return s, errors.New("usage: entrypoint sidecar -stop_file FILE [flags] -- COMMAND [arguments]")
 	}
 	return s, nil
@@ -50,6 +61,39 @@ func runSupervisor(args []string) int {
 		logf("%v", err)
 		return exitUsage
 	}
+	if s.control != "" {
+		return s.runControlled(signals)
+	}
+	return s.run(signals)
+}
+
+// runControlled runs a sidecar that can write to a registry workspace. The container that pushes the workspace creates the file
+// .stop, and later .kill. It then waits for the lock on the file .lock, which is free when the sidecar can write no more.
+func (s sidecarSupervisor) runControlled(signals <-chan os.Signal) (code int) {
+	lock, err := syscall.Open(s.control+".lock", syscall.O_RDONLY|syscall.O_CREAT|syscall.O_CLOEXEC, 0o644)
+	if err == nil {
+		err = errors.Join(syscall.Fchmod(lock, 0o644), syscall.Flock(lock, syscall.LOCK_EX))
+	}
+	if err != nil {
+		logf("not starting the sidecar: %v", err)
+		return exitStartError
+	}
+	// Check only while holding the lock. A container that starts or restarts this late must not write during the push.
+	if syscall.Access(s.stopFile, 0) != nil {
+		code = s.run(signals)
+	}
+	if os.Getpid() == 1 {
+		_ = syscall.Kill(-1, syscall.SIGKILL) // fails if the command has left no process
+	}
+	if s.native && syscall.Access(s.stopFile, 0) == nil { // the kubelet would restart the container
+		_ = syscall.Close(lock)
+		waitForTermination(signals, nil)
+	}
+	return code
+}
+
+// run runs the command, and returns the container's exit code.
+func (s sidecarSupervisor) run(signals <-chan os.Signal) int {
 	if s.maskArgs != nil {
 		filter, err := startLogFilter(s.maskArgs)
 		if err != nil {
@@ -58,7 +102,7 @@ func runSupervisor(args []string) int {
 		}
 		defer filter.stop(nil)
 	}
-	pid, err := s.start()
+	pid, err := startInThisGroup(s.command)
 	if err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return exitStartError
@@ -74,13 +118,13 @@ func runSupervisor(args []string) int {
 	return 0
 }
 
-// start starts the command in this process's group, so that it can use the container's terminal.
-func (s sidecarSupervisor) start() (int, error) {
-	path, err := lookPath(s.command[0], os.Getenv("PATH"))
+// startInThisGroup starts a command in this process's group, so that it can use the container's terminal.
+func startInThisGroup(command []string) (int, error) {
+	path, err := lookPath(command[0], os.Getenv("PATH"))
 	if err != nil {
 		return 0, err
 	}
-	pid, err := syscall.ForkExec(path, s.command, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}})
+	pid, err := syscall.ForkExec(path, command, &syscall.ProcAttr{Env: os.Environ(), Files: []uintptr{0, 1, 2}})
 	if err != nil {
 		return 0, explainExecError(path, err)
 	}
@@ -91,24 +135,35 @@ func (s sidecarSupervisor) start() (int, error) {
 func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, stopped bool) {
 	exited := make(chan syscall.WaitStatus, 1)
 	go func() { exited <- waitAndReapOrphans(pid) }()
-	finished := make(chan error, 1)
-	if s.lastPostFile != "" {
-		steps := resultCollector{waitFiles: []string{s.lastPostFile}}
-		go func() { finished <- waitForFiles(steps.waitFiles, steps.stepsFinished, nil) }()
-	}
+	finished := whenCreated(s.stopFile)
+	var killOrder <-chan error
 	var killTimer <-chan time.Time
+	stopping := false // many programs exit without cleanup on a second stop signal
+	send := func(sig syscall.Signal) {
+		if int(sig) != s.stopSignal {
+			_ = syscall.Kill(pid, sig)
+		} else if !stopping {
+			stopping = true
+			go s.stop(pid)
+		}
+	}
 	for {
 		// Ignore Kill errors. Kill fails only if the command has exited, which the loop then
 		// handles.
 		select {
 		case sig := <-signals:
-			_ = syscall.Kill(pid, signalNumber(sig))
+			send(signalNumber(sig))
 		case err := <-finished:
 			if err != nil {
 				logf("stopping the sidecar, because waiting for the steps failed: %v", err)
 			}
 			stopped, killTimer = err == nil, time.After(s.gracePeriod)
-			_ = syscall.Kill(pid, syscall.Signal(s.stopSignal))
+			if s.control != "" {
+				killOrder = whenCreated(s.control + ".kill")
+			}
+			send(syscall.Signal(s.stopSignal))
+		case <-killOrder:
+			_ = syscall.Kill(pid, syscall.SIGKILL)
 		case <-killTimer:
 			_ = syscall.Kill(pid, syscall.SIGKILL)
 		case status := <-exited:
@@ -118,6 +173,31 @@ func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, st
 			return status.ExitStatus(), stopped
 		}
 	}
+}
+
+// stop runs the preStop hook, and then sends the stop signal. As with the kubelet, a hook that fails does not prevent the signal.
+func (s sidecarSupervisor) stop(pid int) {
+	time.Sleep(s.preStopSleep)
+	if len(s.preStop) > 0 {
+		hook, err := startInThisGroup(s.preStop)
+		if err != nil {
+			logf("not running the preStop hook: %v", err)
+		}
+		for err == nil && syscall.Kill(hook, 0) == nil { // waitAndReapOrphans reaps it
+			time.Sleep(10 * time.Millisecond)
+		}
+	}
+	_ = syscall.Kill(pid, syscall.Signal(s.stopSignal))
+}
+
+// whenCreated returns a channel that receives once file exists, with or without ".err". It never receives if file is empty.
+func whenCreated(file string) <-chan error {
+	created := make(chan error, 1)
+	if file != "" {
+		c := resultCollector{waitFiles: []string{file}}
+		go func() { created <- waitForFiles(c.waitFiles, c.stepsFinished, nil) }()
+	}
+	return created
 }
 
 // reportExitCode puts the exit code in front of the command's own termination message. The

@@ -1,7 +1,7 @@
 // Transfer moves a task's workspaces between its pod and a registry. It runs twice in the pod:
 //
 //	transfer FLAGS pull   as an init container: gets the ancestors' files, and notes their state
-//	transfer FLAGS push   beside the steps: waits until all have stopped, and pushes what has changed
+//	transfer FLAGS push   beside the steps: waits until all have stopped, stops the sidecars, and pushes what has changed
 //
 // The termination message holds the error. Otherwise it is JSON: after a pull, what could not be merged exactly, if
 // anything, and after a push, the new digests and the time that both commands took.
@@ -37,6 +37,7 @@ import (
 type transfer struct {
 	dir, author    string
 	postFiles      []string
+	sidecars       [][]string
 	workspaces     []string // NAME=DIGEST,DIGEST
 	stepMounts     stepMounts
 	caches         []cachespec.Job
@@ -90,6 +91,10 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	flags.StringVar(&t.author, "author", "", "the `task` to name in a conflict")
 	flags.Func("wait_file", "a step's post `file`, which ends in .err after a failure; may be repeated", func(value string) error {
 		t.postFiles = append(t.postFiles, value)
+		return nil
+	})
+	flags.Func("sidecars", "the control `files` of sidecars to stop together, separated by commas; may be repeated", func(value string) error {
+		t.sidecars = append(t.sidecars, strings.Split(value, ","))
 		return nil
 	})
 	flags.Func("workspace", "a workspace as `NAME=DIGESTS`; may be repeated", func(value string) error {
@@ -213,7 +218,9 @@ func warn(workspace, text string) string {
 }
 
 func (t transfer) push(ctx context.Context) (string, error) {
-	awaitSteps(ctx, t.postFiles)
+	if err := awaitWriters(ctx, t.postFiles, t.sidecars); err != nil {
+		return "", err
+	}
 	ctx = context.WithoutCancel(ctx) // keep pushing if the pod is evicted, because the push may finish within the grace period
 	start := time.Now()
 	var before pulled

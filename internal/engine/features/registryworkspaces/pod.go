@@ -31,8 +31,12 @@ func addContainers(d *pod.Draft) pod.Addition {
 		pull, push := containers(d, registry, names)
 		return pull.Args, push.Args
 	}
+	volumes := []corev1.Volume{pod.EmptyDir(transfer.StateVolume)}
+	if slices.ContainsFunc(d.SidecarContainers, isWriter) {
+		volumes = append(volumes, pod.EmptyDir(pod.SidecarControl.Name))
+	}
 	return pod.Addition{
-		Volumes: []corev1.Volume{pod.EmptyDir(transfer.StateVolume)}, Init: []corev1.Container{pull}, Trailing: []corev1.Container{push},
+		Volumes: volumes, Init: []corev1.Container{pull}, Trailing: []corev1.Container{push},
 		Late: &pod.Late{Name: "workspaces", Value: inputs, Args: withoutDigests},
 	}
 }
@@ -53,6 +57,9 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 
 	push = transfer.AfterSteps(d, pull)
 	push.Args = append(push.Args, stepMountFlags(d, registry)...)
+	if flags := sidecarFlags(d.SidecarContainers); len(flags) > 0 {
+		push.Args, push.VolumeMounts = append(push.Args, flags...), append(push.VolumeMounts, pod.SidecarControl)
+	}
 	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceIdentical]; patterns != "" {
 		push.Args = append(push.Args, "-identical", pod.EscapeDollars(patterns))
 	}
@@ -63,6 +70,29 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 	}
 	pull.Name, pull.Args = layout.PullContainer, slices.Concat(pull.Args, fsGroupFlags(d.Template.SecurityContext), []string{"pull"})
 	return pull, push
+}
+
+// sidecarFlags tells the push container to stop the sidecars that can write to a workspace. The order is the kubelet's: the regular
+// sidecars together, and then each native sidecar, from the last to the first.
+func sidecarFlags(sidecars []corev1.Container) (flags []string) {
+	var regular []string
+	for _, c := range slices.Backward(sidecars) {
+		switch {
+		case !isWriter(c):
+		case c.RestartPolicy == nil:
+			regular = append(regular, pod.ControlFile(c))
+		default:
+			flags = append(flags, "-sidecars", pod.ControlFile(c))
+		}
+	}
+	if len(regular) == 0 {
+		return flags
+	}
+	return append([]string{"-sidecars", strings.Join(regular, ",")}, flags...)
+}
+
+func isWriter(sidecar corev1.Container) bool {
+	return slices.ContainsFunc(sidecar.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == pod.SidecarControl.Name })
 }
 
 // stepMountFlags tells the push container where the steps can write to each workspace. It needs that to find the credential files in their HOME.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/crds"
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
@@ -56,15 +58,16 @@ func (s mergedStep) needsImageCommand() bool {
 }
 
 // imagesToLookUp returns the distinct images that still need a lookup.
-func (b podBuilder) imagesToLookUp(steps []mergedStep) []string {
+func (b podBuilder) imagesToLookUp(inputs resolvedPodInputs) []string {
 	var images []string
-	for _, step := range steps {
+	for _, step := range inputs.steps {
 		if _, known := b.Images[step.container.Image]; step.needsImageCommand() && !known {
 			images = appendIfMissing(images, step.container.Image)
 		}
 	}
 	for _, sidecar := range b.Spec.Sidecars {
-		if _, known := b.Images[sidecar.Image]; b.canSuperviseSidecar(sidecar) && !known {
+		isWriter := sidecar.ImagePullPolicy != corev1.PullNever && b.writesToRegistryWorkspace(sidecar, inputs.workspaces)
+		if _, known := b.Images[sidecar.Image]; (isWriter || b.canSuperviseSidecar(sidecar)) && !known {
 			images = appendIfMissing(images, sidecar.Image)
 		}
 	}

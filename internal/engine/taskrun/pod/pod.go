@@ -89,7 +89,7 @@ func Build(in Input) (Output, error) {
 	if failed != nil {
 		return Output{}, failed
 	}
-	if images := b.imagesToLookUp(inputs.steps); len(images) > 0 {
+	if images := b.imagesToLookUp(inputs); len(images) > 0 {
 		return Output{MissingImages: images}, nil
 	}
 	if err := b.resolveCommands(inputs.steps); err != nil {
@@ -98,7 +98,7 @@ func Build(in Input) (Output, error) {
 	draft := b.draft(inputs)
 	var err error
 	if draft.SidecarContainers, err = b.sidecarContainers(inputs); err != nil {
-		return Output{}, failure.PodCreation(b.Run, err)
+		return Output{}, err
 	}
 	additions := b.additions(draft)
 	pod, failed := b.assemblePod(inputs, draft, additions)

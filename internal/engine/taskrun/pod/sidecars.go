@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/imageconfig"
+	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/layout"
 )
 
@@ -23,16 +24,20 @@ func (b podBuilder) sidecarContainers(inputs resolvedPodInputs) (containers []co
 		c.Resources = inputs.sidecarResources[i]
 		name := fmt.Sprintf("sidecar %q", strings.TrimPrefix(c.Name, layout.SidecarPrefix))
 		if c.VolumeMounts, err = sidecarMounts(sidecar, name, inputs.workspaces.Mounts(b.Spec, sidecar.Workspaces)); err != nil {
-			return nil, err
+			return nil, failure.PodCreation(b.Run, err)
 		}
 		if sidecar.Script != "" {
 			b.wrapSidecarScript(&c, sidecar, i)
 		}
-		if b.canSuperviseSidecar(sidecar) {
-			b.superviseSidecar(&c)
-		}
 		if b.runsAsNativeSidecar(sidecar) {
 			c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+		}
+		if b.writesToRegistryWorkspace(sidecar, inputs.workspaces) {
+			if err := b.superviseWriter(&c, name); err != nil {
+				return nil, err
+			}
+		} else if b.canSuperviseSidecar(sidecar) {
+			b.superviseSidecar(&c)
 		}
 		containers = append(containers, c)
 	}
@@ -110,14 +115,14 @@ func (b podBuilder) wrapSidecarScript(c *corev1.Container, s crds.Sidecar, i int
 	})
 }
 
-// stopSignal returns the Linux number of an image's STOPSIGNAL. It treats SIGRTMIN+3 as unknown,
+// stopSignal returns the Linux number of a stop signal, such as an image's STOPSIGNAL. It treats SIGRTMIN+3 as unknown,
 // because that signal indicates systemd, which cannot run under the entrypoint.
-func stopSignal(image imageconfig.Image) (number int, known bool) {
+func stopSignal(name string) (number int, known bool) {
 	numbers := map[string]int{
 		"": 15, "TERM": 15, "15": 15, "HUP": 1, "1": 1, "INT": 2, "2": 2, "QUIT": 3, "3": 3,
 		"KILL": 9, "9": 9, "USR1": 10, "10": 10, "USR2": 12, "12": 12, "WINCH": 28, "28": 28,
 	}
-	number, known = numbers[strings.TrimPrefix(strings.ToUpper(image.StopSignal), "SIG")]
+	number, known = numbers[strings.TrimPrefix(strings.ToUpper(name), "SIG")]
 	return number, known
 }
 
@@ -137,18 +142,23 @@ func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
-	signal, known := stopSignal(lookup.Image)
+	signal, known := stopSignal(lookup.Image.StopSignal)
 	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 || IsInitSystem(command[0]) {
 		return
 	}
 	last := b.RunVolumeMounts()[len(b.Spec.Steps)-1]
-	flags := []string{"-stop_file", last.MountPath + "/out", "-stop_signal", strconv.Itoa(signal)}
+	supervise(c, []string{"-stop_file", last.MountPath + "/out"}, signal, last, command)
+	c.Image = cmp.Or(lookup.Image.Pinned, c.Image)
+}
+
+// supervise makes the entrypoint run a sidecar's command. The files that flags name are in mount.
+func supervise(c *corev1.Container, flags []string, signal int, mount corev1.VolumeMount, command []string) {
+	flags = append(flags, "-stop_signal", strconv.Itoa(signal))
 	if c.TerminationMessagePath != "" {
 		flags = append(flags, "-termination_path", EscapeDollars(c.TerminationMessagePath))
 	}
 	c.Command, c.Args = []string{layout.Entrypoint, layout.SuperviseCommand}, slices.Concat(flags, []string{"--"}, command)
-	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, last})
-	c.Image = cmp.Or(lookup.Image.Pinned, c.Image)
+	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, mount})
 }
 
 // sidecarCommand returns the command line that Kubernetes runs for a container without a command.

@@ -176,9 +176,10 @@ func InjectedSidecarWait(pod *corev1.Pod) string {
 }
 
 func isSupervisedSidecar(pod *corev1.Pod, container string) bool {
-	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+	isIt := func(c corev1.Container) bool {
 		return c.Name == container && slices.Equal(c.Command, []string{layout.Entrypoint, layout.SuperviseCommand})
-	})
+	}
+	return slices.ContainsFunc(pod.Spec.Containers, isIt) || slices.ContainsFunc(pod.Spec.InitContainers, isIt)
 }
 
 // supervisedSidecarState replaces the entrypoint's exit code with that of the sidecar's command.
