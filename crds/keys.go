@@ -229,6 +229,13 @@ const (
 	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheBranch = "millrace.dev/cache-branch"
+	// AnnotationCacheProject names the git repository that a run builds, as part of the run's origin. Each repository has its own caches.
+	// Pipelines-as-Code names its Repository instead.
+	//   - Value: any text without variables, such as the repository's URL
+	//   - Default: none. A run of Tekton Triggers then does not use a cache of the form `NAME=DIRECTORY`.
+	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
+	//   - See: Build caches (docs/use/caches.md)
+	AnnotationCacheProject = "millrace.dev/cache-project"
 )
 
 // Package taskrun writes these reports on a task's caches, as JSON.

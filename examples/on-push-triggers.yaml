@@ -59,6 +59,7 @@ spec:
       annotations:
         millrace.dev/concurrency-group: $(tt.params.url) $(tt.params.ref)
         millrace.dev/concurrency-policy: cancel-in-progress
+        millrace.dev/cache-project: $(tt.params.url)
         millrace.dev/cache-branch: $(tt.params.ref)
         millrace.dev/reuse-key: $(tt.params.url) $(tt.params.ref) $(tt.params.revision)
         millrace.dev/keep-failed-log: "true"

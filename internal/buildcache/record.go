@@ -10,11 +10,14 @@
 //     controller can write. So the registry login, which steps can read, gives no way to change a cache.
 //  2. A task replaces only the entry of its own scope. Package origin decides that scope.
 //  3. An entry expires MaxAge after its cache was empty, or once it has grown too much. The record has about maxEntries.
+//  4. A directory that the user has named is restored only for the project and the images that saved it.
 package buildcache
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -109,9 +112,20 @@ type Use struct {
 	Scope Scope `json:"scope"` // where the task saves
 }
 
-// Choose returns how a task in scope uses the named cache.
+// Choose returns how a task in scope uses the named cache of a tool.
 func Choose(record *crds.ResolutionRequest, scope Scope, repository, name string, now time.Time) Use {
-	found := slices.DeleteFunc(Entries(record, now), func(e Entry) bool {
+	return chooseAmong(Entries(record, now), record, scope, repository, name)
+}
+
+// ChooseDirectory is like Choose, for a directory that the user has named. No tool is known to check those files, so
+// they are restored only in their own project. The caller must also apply ForImages.
+func ChooseDirectory(record *crds.ResolutionRequest, scope Scope, repository, name string, now time.Time) Use {
+	entries := slices.DeleteFunc(Entries(record, now), func(e Entry) bool { return e.Scope.Project != scope.Project })
+	return chooseAmong(entries, record, scope, repository, name)
+}
+
+func chooseAmong(entries []Entry, record *crds.ResolutionRequest, scope Scope, repository, name string) Use {
+	found := slices.DeleteFunc(entries, func(e Entry) bool {
 		return e.Name != name || e.Repository != repository || scope.preference(e.Scope) <= 0
 	})
 	slices.SortStableFunc(found, func(a, b Entry) int { // in one scope, an entry without a platform comes last
@@ -127,6 +141,21 @@ func Choose(record *crds.ResolutionRequest, scope Scope, repository, name string
 		}
 	}
 	return Use{Name: name, ReadOnly: scope.Kind == Unknown, Scope: scope}.WithBase(base)
+}
+
+// ForImages returns a use that restores only what was saved with the same images, in the same order. Each image has its digest.
+func (u Use) ForImages(images []string) Use {
+	if distinct := slices.Compact(slices.Clone(images)); len(distinct) == 1 { // the number of steps does not matter then
+		images = distinct
+	}
+	u.Images = fmt.Sprintf("images %.8x", sha256.Sum256([]byte(strings.Join(images, " "))))
+	found := slices.DeleteFunc(append([]Entry{u.Base}, u.Base.Others...), func(e Entry) bool { return !strings.HasSuffix(e.Platform, u.Images) })
+	base := Entry{Name: u.Base.Name, Repository: u.Base.Repository, Cleared: u.Base.Cleared}
+	if len(found) > 0 {
+		base = found[0]
+		base.Others = found[1:]
+	}
+	return u.WithBase(base)
 }
 
 // WithBase returns a use that restores base, or one of its Others.

@@ -16,7 +16,7 @@ const (
 
 // A Scope is a set of runs that trust each other's caches. The record stores it.
 type Scope struct {
-	Project string      `json:"project,omitempty"` // the Repository of Pipelines-as-Code
+	Project string      `json:"project,omitempty"` // see origin.Source
 	Kind    origin.Kind `json:"kind,omitempty"`
 	Name    string      `json:"name,omitempty"`
 	Target  string      `json:"target,omitempty"` // the branch to restore, if the scope has no cache

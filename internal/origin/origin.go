@@ -57,7 +57,7 @@ func (c Creator) String() string {
 
 // A Source names the code that a run builds.
 type Source struct {
-	Project string `json:"project,omitempty"` // the Repository of Pipelines-as-Code
+	Project string `json:"project,omitempty"` // the Repository of Pipelines-as-Code, or else crds.AnnotationCacheProject
 	Kind    Kind   `json:"kind"`
 	Name    string `json:"name,omitempty"`
 	Target  string `json:"target,omitempty"` // the branch that a pull request would change
@@ -157,10 +157,24 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	if triggered && o.Kind == Unknown { // a trigger for pushes must not reuse the tasks of one for pull requests
 		o.Name = "(trigger " + strings.Trim(run.GetLabels()[labelEventListener]+"/"+run.GetLabels()[labelTrigger], "/") + ")"
 	}
+	if project := strings.TrimSpace(run.GetAnnotations()[crds.AnnotationCacheProject]); !pac.Created(run) && !hasVariable(project) {
+		o.Project = limited(project)
+	}
 	if named && strings.TrimSpace(branch) == "" {
 		return o.distrust(emptyBranch)
 	}
 	return o
+}
+
+// LacksProject reports whether a top-level run with this origin could build any git repository. One trigger can serve many
+// repositories, and Tekton Triggers does not record which one has sent an event.
+func (o Origin) LacksProject(run metav1.Object) bool {
+	_, triggered := run.GetLabels()[labelEventListener]
+	return triggered && o.Project == ""
+}
+
+func hasVariable(text string) bool {
+	return strings.Contains(text, "$(") || strings.Contains(text, "{{")
 }
 
 // fromBranchName returns the origin of a run with this value of crds.AnnotationCacheBranch.
@@ -168,7 +182,7 @@ func fromBranchName(creator Creator, name string) Origin {
 	switch name = strings.TrimSpace(name); {
 	case name == "":
 		return unknown(creator, emptyBranch)
-	case strings.Contains(name, "$("), strings.Contains(name, "{{"):
+	case hasVariable(name):
 		return unknown(creator, crds.AnnotationCacheBranch+" has a variable; write the branch's name")
 	case pullRequestName.MatchString(name):
 		return Origin{Kind: PullRequest, Name: name, Creator: creator}

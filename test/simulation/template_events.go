@@ -173,6 +173,9 @@ func triggersEvent(_ *team, d dice, _ string) event {
 	if branch := pick(d, "cache-branch", "", "", "", mainBranch, mainBranch, "pr-1"); branch != "" {
 		e.origin, e.metadata = origin{kind: fromBranch, name: branch}, annotated(crds.AnnotationCacheBranch, branch)
 	}
+	if project := pick(d, "cache-project", "", "git.example/a", "git.example/a", "git.example/b"); project != "" {
+		e.origin.project, e.metadata = project, e.with(crds.AnnotationCacheProject, project)
+	}
 	e.labels = map[string]string{"triggers.tekton.dev/eventlistener": "ci"}
 	return e
 }

@@ -3,6 +3,7 @@ package simulation
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -161,7 +162,9 @@ func (s setup) manifest(ns string, b *build) (m manifest, definition any) {
 // checking returns the task that tests the commit. It reads the cache, and adds a file of its own.
 func checking(commit string, first ...string) taskBuilder {
 	words := []string{"read=" + cacheDir, "write=" + cacheDir + "/$(context.taskRun.name)=$(params.p)", "check=" + commitFile, "sleep=2s"}
-	return pipelineTask(testTask, slices.Concat(first, words)...).withParam(commit)
+	t := pipelineTask(testTask, slices.Concat(first, words)...).withParam(commit)
+	t.TaskSpec.Steps[0].Image += "@sha256:" + strings.Repeat("1", 64) // the simulation has no registry that could resolve a tag
+	return t
 }
 
 func fetching(commit string, then ...string) taskBuilder {

@@ -98,7 +98,7 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a scheme or tag, in lower case and without spaces, or %q; the only variable is %s",
 				crds.NoWorkspaceRepository, crds.RepositoryNamespaceVariable)
 		}
-	case crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository:
+	case crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheProject, crds.AnnotationCacheRepository:
 		r.validateCache(kind, name, value, fldPath)
 	case crds.AnnotationWorkspaceExclude, crds.AnnotationWorkspaceIdentical:
 		r.validateExcludedPaths(fldPath, value)

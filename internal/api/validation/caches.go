@@ -20,11 +20,15 @@ func (r *validationReport) validateCache(kind, name, value string, fldPath *fiel
 		r.validateCacheEntries(value, fldPath)
 	case name == crds.AnnotationCacheRepository && !IsRepository(value):
 		r.rejectIfNewf(fldPath, "the value is not a repository: use REGISTRY/PATH without a scheme or tag")
-	case name != crds.AnnotationCacheBranch:
+	case name == crds.AnnotationCacheRepository:
+	case name == crds.AnnotationCacheProject && (kind == crds.KindTask || kind == crds.KindPipeline):
+		r.warnf(fldPath, "counts only on the top-level run: move it to the run")
 	case kind == crds.KindTask, kind == crds.KindPipeline:
 		r.warnf(fldPath, "counts only on the top-level run, and a run without its own saves no cache: move it to the run")
 	case fldPath.Root().String() != "metadata": // in taskRunSpecs
 		r.warnf(fldPath, "counts only on the top-level run: move it to the PipelineRun's metadata")
+	case name == crds.AnnotationCacheProject && strings.Contains(value, "$(params"):
+		r.rejectIfNewf(fldPath, "params are not substituted here: write the repository's URL")
 	case strings.Contains(value, "$(params"):
 		r.rejectIfNewf(fldPath, "params are not substituted here, so no cache could be saved: write the branch's name")
 	}

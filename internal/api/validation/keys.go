@@ -23,7 +23,7 @@ const (
 func knownAnnotations() []string {
 	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
 		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
-		crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheRepository,
+		crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheProject, crds.AnnotationCacheRepository,
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets,
 		crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason, crds.AnnotationWorkspaceIdentical)
 }

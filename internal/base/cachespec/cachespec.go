@@ -35,6 +35,7 @@ type Job struct {
 
 	Chosen      bool   `json:"chosen,omitempty"` // the entry is a tool's name, so Millrace has chosen the directory
 	Users       string `json:"users,omitempty"`  // the steps' runAsUser values
+	Images      string `json:"images,omitempty"` // identifies the images that can write to the directory, unless Chosen is set
 	InWorkspace bool   `json:"inWorkspace,omitempty"`
 	Shared      bool   `json:"shared,omitempty"` // other pods may mount the volume
 	ReadOnly    bool   `json:"readOnly,omitempty"`
@@ -51,7 +52,9 @@ type Stored struct {
 }
 
 // PlatformOn returns the platform of the task on a node with this CPU architecture. Each platform has its own files.
-func (j Job) PlatformOn(arch string) string { return strings.TrimSpace(arch + " " + j.Users) }
+func (j Job) PlatformOn(arch string) string {
+	return strings.Join(strings.Fields(arch+" "+j.Users+" "+j.Images), " ")
+}
 
 // StoredFor returns what the task finds on a node with this CPU architecture.
 func (j Job) StoredFor(arch string) Stored {

@@ -6,7 +6,9 @@ import "errors"
 // Image holds the parts of an image's configuration that pods need.
 type Image struct {
 	// Pinned is the image reference with a digest. It is empty if the lookup used a mirror.
-	Pinned     string
+	Pinned string
+	// Digest is that of the manifest or index, even if the lookup used a mirror.
+	Digest     string
 	Entrypoint []string
 	Cmd        []string
 	// StopSignal is the image's STOPSIGNAL, or empty for SIGTERM.

@@ -185,7 +185,7 @@ func TestRestrictedSCCAdmitsPodsThatNeedNoRoot(t *testing.T) {
 func TestTransfersRunAsTheAssignedUserIfRootIsRejected(t *testing.T) {
 	for container, run := range map[string]string{
 		layout.PullContainer:    registryRun(""),
-		layout.RestoreContainer: runWith(crds.AnnotationCache+": c=/c, "+crds.AnnotationCacheRepository+": r.example/caches", inlineTask),
+		layout.RestoreContainer: runWith(crds.AnnotationCache+": npm, "+crds.AnnotationCacheRepository+": r.example/caches", inlineTask),
 	} {
 		w, got := runWithSCCs(t, Config{OpenShift: true}, run, restrictedSCC)
 		if got != "restricted-v2" {

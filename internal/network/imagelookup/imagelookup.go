@@ -86,6 +86,7 @@ func (r *Registry) lookUpImage(ctx context.Context, ref name.Reference, logins [
 	if err != nil {
 		return imageconfig.Image{}, classifyLookupError(registry.WithoutBody(err))
 	}
+	found.Digest = digest.String()
 	// Return a reference by digest only if no mirror is used. Nodes pull from the original
 	// registry, which may not have the digest that the mirror reported.
 	if r.mirror == nil {
@@ -182,8 +183,7 @@ func classifyLookupError(err error) error {
 	case unusable, code == http.StatusNotFound, code == http.StatusBadRequest:
 		return fmt.Errorf("%w: %w", imageconfig.ErrNoImage, err)
 	case code == http.StatusUnauthorized, code == http.StatusForbidden:
-		return fmt.Errorf("%w with the run's pull secrets: add a pull secret for this registry, or set the step's command or script (%w)",
-			imageconfig.ErrNoImage, err)
+		return fmt.Errorf("%w with the run's pull secrets: add a pull secret for this registry (%w)", imageconfig.ErrNoImage, err)
 	default:
 		return err
 	}

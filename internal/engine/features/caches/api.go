@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,7 +51,7 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	for _, param := range p.Run.Spec.Params {
 		params[param.Name] = param.Value.StringVal
 	}
-	from, problem := findOrigin(ctx, p)
+	from, top, problem := findOrigin(ctx, p)
 	record, err := readRecord(ctx, p)
 	problem = cmp.Or(problem, err)
 	if problem != nil && call.InDoubt(problem) {
@@ -62,17 +63,28 @@ func observe(ctx context.Context, p *taskrun.Pass) error {
 	}
 	all := notes.Get[[]cache](p.Notes)
 	for _, c := range listed {
-		use := buildcache.Choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, p.Run.Namespace), c.NameFor(params), time.Now())
+		choose := buildcache.Choose
+		if c.Tool == "" {
+			choose = buildcache.ChooseDirectory
+		}
+		use := choose(record, buildcache.ScopeOf(from), crds.ExpandRepository(repository, p.Run.Namespace), c.NameFor(params), time.Now())
 		use.Chosen = c.Tool != ""
 		earlier := droppedReport(p.Run.Status, use.Name)
-		all = append(all, cache{
+		next := cache{
 			Use: use, Dir: c.Dir, Params: c.Params(), EveryTask: inPipeline && c.Tasks == nil, Untrusted: from.Untrusted, Problem: problem,
 			NoBranch: lacksBranch(from, annotations), Dropped: earlier.Dropped, NoVolume: earlier.NoVolume,
-		})
+		}
+		if problem == nil && !use.Chosen && from.LacksProject(top) {
+			next.Problem, next.KeepDir = errNoProject, true
+		}
+		all = append(all, next)
 	}
 	p.Notes.Put(all)
 	return nil
 }
+
+var errNoProject = errors.New("its files could be those of another git repository; set " + crds.AnnotationCacheProject +
+	" on the run in the TriggerTemplate, as the repository's URL")
 
 // lacksBranch tells a mistake in the annotations from a run that is meant only to restore.
 func lacksBranch(from origin.Origin, annotations map[string]string) bool {
@@ -175,25 +187,25 @@ type ancestor struct {
 	} `json:"status"`
 }
 
-// findOrigin returns the origin of the run's top-level PipelineRun, or else its own. A child's metadata does not count,
+// findOrigin returns the run's top-level PipelineRun, or else the run itself, and the origin of that. A child's metadata does not count,
 // because its Task and taskRunSpecs can supply it.
-func findOrigin(ctx context.Context, p *taskrun.Pass) (origin.Origin, error) {
+func findOrigin(ctx context.Context, p *taskrun.Pass) (_ origin.Origin, top metav1.Object, _ error) {
 	owner := origin.Parent(crds.KindTaskRun, p.Run)
 	if owner == nil {
-		return originOf(&p.Observation), nil
+		return originOf(&p.Observation), p.Run, nil
 	}
 	const maxAncestors = 16
 	for range maxAncestors {
 		parent, err := getAncestor(ctx, p, owner.Name)
 		if err != nil || parent.UID != owner.UID {
-			return origin.Orphan(), err
+			return origin.Orphan(), p.Run, err
 		}
 		owner = origin.Parent(crds.KindPipelineRun, parent)
 		if owner == nil {
-			return origin.Of(parent, parent.Status.Annotations), nil
+			return origin.Of(parent, parent.Status.Annotations), parent, nil
 		}
 	}
-	return origin.Orphan(), nil
+	return origin.Orphan(), p.Run, nil
 }
 
 func getAncestor(ctx context.Context, p *taskrun.Pass, name string) (*ancestor, error) {

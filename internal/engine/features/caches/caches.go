@@ -32,7 +32,7 @@ import (
 func TaskRuns(count func(reports string), scan func(*pod.Draft) pod.StepAddition) taskrun.Feature {
 	return taskrun.Feature{
 		Plan: planner.Feature{Start: recordOrigin, Report: report, Override: overrideForPod, ExtraTime: restoreTime, Revise: reviseCreation},
-		Pod:  pod.Feature{Add: func(d *pod.Draft) pod.Addition { return addToPod(d, scan) }},
+		Pod:  pod.Feature{PinImages: needsImages, Add: func(d *pod.Draft) pod.Addition { return addToPod(d, scan) }},
 
 		ObservePodInputs: observe,
 		Rejected: func(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
@@ -57,7 +57,7 @@ type cache struct {
 	NoBranch  bool     // the run may not save only because its creator has failed to name a branch
 	Dropped   string   // why an earlier pod of the run has shown that the cache must not be used
 	NoVolume  bool     // see cachespec.Report
-	Rejected  bool     // the API server has rejected a pod with caches
+	KeepDir   bool     // the entry is valid despite Problem, so the steps may rely on the directory
 	Problem   error    // why the task cannot use the cache
 }
 
@@ -144,7 +144,7 @@ func dropCaches(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
 		"or change the quota or policy: %.400s", layout.RestoreContainer, layout.SaveContainer, err)
 	all := notes.Get[[]cache](p.Notes)
 	for i, c := range all {
-		all[i].Problem, all[i].Rejected = cmp.Or(c.Problem, problem), c.Problem == nil
+		all[i].Problem, all[i].KeepDir = cmp.Or(c.Problem, problem), c.KeepDir || c.Problem == nil
 	}
 	return true
 }

@@ -21,11 +21,12 @@ import (
 // podWithCache returns the pod of a task whose cache holds 70 MiB, unless the status has dropped that cache.
 func podWithCache(t *testing.T, s crds.TaskRunStatus) *corev1.Pod {
 	t.Helper()
-	run := fixture.TaskRun(t, `taskSpec: {steps: [{name: build, image: i, command: [c]}]}`)
+	run := fixture.TaskRun(t, `taskSpec: {steps: [{name: build, image: "i@sha256:1", command: [c]}]}`)
 	in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{Features: []pod.Feature{TaskRuns(nil, nil).Pod}}}
 	earlier := droppedReport(s, "deps")
 	c := cache{Dir: "/root/deps", Dropped: earlier.Dropped, NoVolume: earlier.NoVolume}
 	c.Name, c.Scope.Kind, c.Base = "deps", buildcache.Branch, buildcache.Entry{Name: "deps", Digest: "sha256:1", Size: 70 << 20}
+	c.Base.Platform = c.ForImages([]string{"i@sha256:1"}).PlatformOn("amd64")
 	in.Notes.Put([]cache{c})
 	return fixture.Must(pod.Build(in)).Pod
 }
@@ -79,7 +80,7 @@ func TestEvictionUnderAPolicysLimitTurnsTheCacheOff(t *testing.T) {
 	evicted := podWithCache(t, crds.TaskRunStatus{})
 	limitContainer(0, "200Mi")(evicted)
 	evicted.Status.Reason, evicted.Status.Message = status.ReasonEvicted, "Pod ephemeral local storage usage exceeds the total limit of containers 200Mi."
-	report := cachespec.Report{Name: "deps", Hit: true}
+	report := cachespec.Report{Name: "deps", Hit: true, Arch: "amd64"}
 	entries := blameCache(evicted, usesOf(evicted)[0], &report, time.Time{})
 	require.Equal(t, len(entries) == 1 && entries[0].Filled, true)
 	require.Contains(t, report.Warning, "took 35% of it", "millrace cache clear deps")

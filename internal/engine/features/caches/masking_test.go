@@ -20,8 +20,8 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
   volumes: [{name: key, secret: {secretName: key}}, {name: plain, configMap: {name: plain}}],
   stepTemplate: {envFrom: [{configMapRef: {name: plain}}, {secretRef: {name: all}}]},
   steps: [
-    {image: i, command: [c], env: [{name: A, value: a}, {name: B, valueFrom: {secretKeyRef: {name: one, key: k}}}]},
-    {image: i, command: [c], volumeMounts: [{name: key, mountPath: /key, subPath: file}, {name: plain, mountPath: /plain}]}]}}}`), run))
+    {image: "i@sha256:1", command: [c], env: [{name: A, value: a}, {name: B, valueFrom: {secretKeyRef: {name: one, key: k}}}]},
+    {image: "i@sha256:1", command: [c], volumeMounts: [{name: key, mountPath: /key, subPath: file}, {name: plain, mountPath: /plain}]}]}}}`), run))
 	describe := func(masked bool) (parts []string) {
 		in := pod.Input{Run: run, Spec: run.Spec.TaskSpec}
 		in.Config = pod.Config{MaskSecrets: &masked, Features: []pod.Feature{masking.TaskRuns().Pod, TaskRuns(nil, masking.Scan).Pod}}

@@ -58,6 +58,10 @@ func addToPod(d *pod.Draft, scan func(*pod.Draft) pod.StepAddition) pod.Addition
 			// A task that ignores the directory would pass on its old files, which conflict with a parallel task's new ones.
 			err = errors.New(`it is in a registry workspace; start its line with the task that writes it, as in "install: "`)
 		}
+		if err == nil && !c.Chosen {
+			c.Use, err = p.forImages(c.Use, dir)
+			c.KeepDir = err != nil
+		}
 		if err == nil {
 			err = p.place(c.Use, dir)
 		}
@@ -207,9 +211,9 @@ func (p *placer) addVolume(id, dir string) corev1.VolumeMount {
 	return mount
 }
 
-// keepDirectory gives the steps an empty directory for a valid cache that the cluster's limits have ruled out, because they may rely on it.
+// keepDirectory gives the steps an empty directory for a valid cache that cannot be used, because they may rely on it.
 func (p *placer) keepDirectory(c cache, dir string) {
-	if c.Dropped == "" && !c.Rejected || c.Chosen || cachespec.CheckDir(dir) != nil {
+	if c.Dropped == "" && !c.KeepDir || c.Chosen || cachespec.CheckDir(dir) != nil {
 		return
 	}
 	if mount, _ := p.mountsAround(dir); mount.Name == "" && !c.NoVolume {
@@ -253,6 +257,31 @@ func (p *placer) mountsAround(dir string) (innermost corev1.VolumeMount, hasSecr
 		}
 	}
 	return innermost, hasSecret
+}
+
+// needsImages reports whether the task caches a directory that the user has named. What a step builds there may suit only its image.
+func needsImages(in pod.Input) bool {
+	return slices.ContainsFunc(notes.Get[[]cache](in.Notes), func(c cache) bool { return !c.Chosen && c.Problem == nil && c.Dropped == "" })
+}
+
+// forImages binds a cache to the images of the steps, and of the sidecars that can write to dir.
+func (p *placer) forImages(use buildcache.Use, dir string) (buildcache.Use, error) {
+	volume, _ := p.mountsAround(dir)
+	writers := slices.Clone(p.Steps)
+	for _, c := range p.SidecarContainers {
+		if slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == volume.Name && !m.ReadOnly }) {
+			writers = append(writers, c)
+		}
+	}
+	var images []string
+	for _, c := range writers {
+		image, err := p.ImageOf(c)
+		if err != nil {
+			return use, fmt.Errorf("its files could be those of another image; name the image by digest: %.400s", err)
+		}
+		images = append(images, image)
+	}
+	return use.ForImages(images), nil
 }
 
 // users lists the steps' users other than root. They could not change the files of another user's cache.

@@ -11,9 +11,12 @@ import (
 	"millrace/internal/engine/taskrun/workspace"
 )
 
-// A Feature holds the hooks with which an optional feature changes pods. A hook may be nil. Both hooks are called each time
+// A Feature holds the hooks with which an optional feature changes pods. A hook may be nil. The hooks are called each time
 // that a pod is built, which can happen several times for one attempt, so they must be pure.
 type Feature struct {
+	// PinImages reports whether the feature must know which images the steps and sidecars run. Draft.ImageOf then tells it.
+	PinImages func(Input) bool
+
 	// Resize is called after the defaults of LimitRanges are applied, and before any Add hook. It may change the resources
 	// of the draft's steps and sidecars, and it sees the changes of earlier features.
 	Resize func(*Draft)

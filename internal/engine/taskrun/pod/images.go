@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -60,18 +61,60 @@ func (s mergedStep) needsImageCommand() bool {
 // imagesToLookUp returns the distinct images that still need a lookup.
 func (b podBuilder) imagesToLookUp(inputs resolvedPodInputs) []string {
 	var images []string
+	pins := b.pinsImages()
 	for _, step := range inputs.steps {
-		if _, known := b.Images[step.container.Image]; step.needsImageCommand() && !known {
-			images = appendIfMissing(images, step.container.Image)
+		c := step.container
+		if _, known := b.Images[c.Image]; (step.needsImageCommand() || pins && pullsTag(c.Image, c.ImagePullPolicy)) && !known {
+			images = appendIfMissing(images, c.Image)
 		}
 	}
 	for _, sidecar := range b.Spec.Sidecars {
 		isWriter := sidecar.ImagePullPolicy != corev1.PullNever && b.writesToRegistryWorkspace(sidecar, inputs.workspaces)
-		if _, known := b.Images[sidecar.Image]; (isWriter || b.canSuperviseSidecar(sidecar)) && !known {
+		needed := isWriter || b.canSuperviseSidecar(sidecar) || pins && pullsTag(sidecar.Image, sidecar.ImagePullPolicy)
+		if _, known := b.Images[sidecar.Image]; needed && !known {
 			images = appendIfMissing(images, sidecar.Image)
 		}
 	}
 	return images
+}
+
+func (b podBuilder) pinsImages() bool {
+	return slices.ContainsFunc(b.Config.Features, func(f Feature) bool { return f.PinImages != nil && f.PinImages(b.Input) })
+}
+
+func hasDigest(image string) bool { return strings.Contains(image, "@") }
+
+// pullsTag reports whether a container's image is one that a registry resolves.
+func pullsTag(image string, policy corev1.PullPolicy) bool {
+	return !hasDigest(image) && policy != corev1.PullNever
+}
+
+// pinImages makes each container run the image that its lookup found, although a node may have an older one under the same tag.
+func (b podBuilder) pinImages(containers []corev1.Container) {
+	for i := range containers {
+		c := &containers[i]
+		switch lookup := b.Images[c.Image]; {
+		case !pullsTag(c.Image, c.ImagePullPolicy), lookup.Err != nil:
+		case lookup.Image.Pinned != "":
+			c.Image = lookup.Image.Pinned
+		default: // a mirror has answered, so the node must ask for the tag
+			c.ImagePullPolicy = corev1.PullAlways
+		}
+	}
+}
+
+// ImageOf returns the image that a step or sidecar runs, with its digest. The caller's hook PinImages must have returned true.
+func (d *Draft) ImageOf(c corev1.Container) (string, error) {
+	switch lookup := d.Images[c.Image]; {
+	case hasDigest(c.Image):
+		return c.Image, nil
+	case c.ImagePullPolicy == corev1.PullNever:
+		return "", fmt.Errorf("only the node knows the image %q", c.Image)
+	case lookup.Err != nil:
+		return "", fmt.Errorf("cannot look up the image %q: %w", c.Image, lookup.Err)
+	default:
+		return c.Image + "@" + lookup.Image.Digest, nil
+	}
 }
 
 // resolveCommands gives each step that has no command or script the default command of its image.

@@ -100,6 +100,10 @@ func Build(in Input) (Output, error) {
 	if draft.SidecarContainers, err = b.sidecarContainers(inputs); err != nil {
 		return Output{}, err
 	}
+	if b.pinsImages() {
+		b.pinImages(draft.Steps)
+		b.pinImages(draft.SidecarContainers)
+	}
 	additions := b.additions(draft)
 	pod, failed := b.assemblePod(inputs, draft, additions)
 	if failed != nil {
