@@ -278,6 +278,16 @@ const (
 // StatusEdits has a line for each step of a TaskRun that has checked the files in AnnotationEdits. "millrace run" reads it.
 const StatusEdits = "millrace.dev/edits-seen"
 
+// Users write this annotation on a CRD or a namespace. Only the admission policy in manifests/base/data.yaml reads it.
+const (
+	// AnnotationAllowDeletion lets the API server delete one of Tekton's CRDs, with all of its objects, or one of Millrace's namespaces.
+	//   - Value: `"true"`
+	//   - Default: the deletion is rejected
+	//   - Set on: CustomResourceDefinition, Namespace
+	//   - See: Install, upgrade and uninstall (docs/operate/install.md)
+	AnnotationAllowDeletion = "millrace.dev/allow-deletion"
+)
+
 // Users write this label on a namespace. The webhook and package adopt write it on Millrace's runs, whose children and pods inherit it.
 const (
 	// LabelEngine chooses whether Millrace or Tekton executes a namespace's new runs. You need it only while you try

@@ -99,7 +99,7 @@ require_no_tekton() {
   [ -z "$there" ] || die "Millrace is not installed, but these objects already exist:
 $there
 The demo would overwrite and then delete them. Use another cluster or, if they are unused, delete them together with all
-Tasks and TaskRuns:  kubectl delete -k manifests/overlays/single --ignore-not-found"
+Tasks and TaskRuns, as docs/operate/install.md describes under \"Delete the data\"."
 }
 
 install() {

@@ -57,7 +57,13 @@ Y
   fi
 }
 
-uninstall_millrace() { kubectl delete --ignore-not-found -k .build/install --timeout=60s >/dev/null; }
+# uninstall_millrace also deletes every Task and run, as "Delete the data" in docs/operate/install.md does.
+uninstall_millrace() {
+  kubectl annotate crds,namespaces -l app.kubernetes.io/part-of=millrace --overwrite millrace.dev/allow-deletion=true
+  kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings -l app.kubernetes.io/part-of=millrace-data -o name |
+    xargs -I@ kubectl patch @ --type=merge -p '{"metadata":{"finalizers":null}}'
+  kubectl delete --ignore-not-found -k .build/install --timeout=60s
+} >/dev/null
 
 # unpack_registry exports DOCKER_REGISTRY, the path of Debian's registry. Installing the package would start it on this machine.
 unpack_registry() {

@@ -67,7 +67,8 @@ data: {enable-param-enum: "true"}
 
 type helmTest struct {
 	*installTest
-	crds string // the UIDs of the CRDs, which must not change
+	deleteData string // the page's commands
+	crds       string // the UIDs of the CRDs, which must not change
 }
 
 // The test runs every command in docs/operate/helm.md. A PipelineRun is in flight during each command that changes an installation.
@@ -183,7 +184,7 @@ func (h *helmTest) besideTekton() {
 }
 
 func (h *helmTest) takeOverKustomize() {
-	h.new.run("kubectl delete namespace tekton-pipelines tekton-pipelines-resolvers\nkubectl apply -f .build/manifests/single.yaml\n" +
+	h.new.run("kubectl delete namespace tekton-pipelines tekton-pipelines-resolvers --ignore-not-found\nkubectl apply -f .build/manifests/single.yaml\n" +
 		"kubectl -n tekton-pipelines rollout status deployment/millrace-controller")
 	h.crds = h.crdUIDs()
 	install := h.new.take(helmPage, "Take over a kustomize installation", "helm install")
@@ -210,7 +211,7 @@ func (h *helmTest) upgradeEditedWebhooks() {
 	tree := filepath.Join(os.Getenv("TREES"), strings.TrimSpace(os.Getenv("RELEASES")), "millrace")
 	releasedChart := filepath.Join(tree, ".build/manifests/chart")
 	h.new.run("make -C " + tree + " manifests IMAGE=REGISTRY/millrace:one VERSION=0.5.0\n" +
-		"kubectl delete namespace tekton-pipelines tekton-pipelines-resolvers\n" +
+		"kubectl delete namespace tekton-pipelines tekton-pipelines-resolvers --ignore-not-found\n" +
 		"helm install millrace " + releasedChart + " --namespace tekton-pipelines --create-namespace --values values.yaml --set replicas=1 --wait")
 	h.crds = h.crdUIDs()
 	edit(both, "add", "matchExpressions/-", aks)
@@ -244,7 +245,11 @@ func (h *helmTest) upgradeEditedWebhooks() {
 func (h *helmTest) removeAll(namespace string) {
 	h.new.run("kubectl -n team delete pipelineruns,taskruns --all\nhelm uninstall millrace --wait --namespace " + namespace)
 	h.checkCRDsKept()
-	h.new.run("kubectl delete -f .build/manifests/crds.yaml")
+	if h.deleteData == "" {
+		h.deleteData = h.new.take(helmPage, "Upgrade, roll back and uninstall", "kubectl annotate")
+	}
+	h.wantFailure("kubectl delete -f .build/manifests/crds.yaml", "millrace-data")
+	h.new.run(h.deleteData)
 }
 
 // during starts a PipelineRun, and runs shell commands while the first task is running. It then checks that the PipelineRun succeeds.

@@ -128,8 +128,26 @@ func (p *installTest) installAndUninstall() {
 	sh(p.t, p.new.dir, "kubectl wait --for=condition=Succeeded pipelinerun --all --timeout=300s && kubectl delete pipelinerun --all")
 	p.checkInstalled("-k ../mine", 1)
 	p.checkUserRoles()
-	sh(p.t, p.new.dir, "kubectl delete -k ../mine --ignore-not-found")
+	p.deleteManifestsAndReinstall()
+	p.new.run(firstBlock(p.t, installPage, deleteSection))
 	p.checkNoLeftovers("after deleting the README's installation")
+}
+
+// deleteManifestsAndReinstall checks that deleting the manifests keeps the data, even twice, and that a run completes after a reinstall.
+func (p *installTest) deleteManifestsAndReinstall() {
+	p.t.Helper()
+	const uids = "kubectl get taskrun/kept crd/tasks.tekton.dev namespace/tekton-pipelines -o jsonpath={..metadata.uid}{..deletionTimestamp}"
+	sh(p.t, p.new.dir, `kubectl create -f - <<<'{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: kept}, `+
+		`spec: {taskSpec: {steps: [{name: s, image: busybox, script: sleep 10}]}}}'`)
+	before := sh(p.t, p.new.dir, uids)
+	for range 2 {
+		if s := shell(p.t, p.new.dir, "kubectl delete -k ../mine --ignore-not-found --timeout=60s"); !strings.Contains(s.stderr, "millrace-data") {
+			p.t.Errorf("the policy did not reject the deletion: %v\n%s", s.err, s.stderr)
+		}
+		time.Sleep(2 * time.Second) // the API server reloads its policies once a second
+	}
+	p.wantOutput(uids, before)
+	sh(p.t, p.new.dir, "kubectl apply -k ../mine && kubectl wait --for=condition=Succeeded taskrun/kept --timeout=300s && kubectl delete taskrun kept")
 }
 
 // checkInstalled checks that the installation is ready, and that applying it again changes nothing.
@@ -190,7 +208,7 @@ func (p *installTest) upgradeFromEachRelease() {
 	p.writeKustomization(p.new, kustomization)
 	for i, old := range p.old {
 		if i > 0 {
-			p.new.run("kubectl delete -k ../mine --ignore-not-found")
+			p.new.run(firstBlock(p.t, installPage, deleteSection))
 			p.checkNoLeftovers("the upgraded install is removed")
 		}
 		p.writeKustomization(old, kustomization)
@@ -276,7 +294,7 @@ Y`)
 	testcluster.Eventually(p.t, 3*time.Minute, "the run's pod to start", func() bool {
 		return shell(p.t, p.new.dir, "kubectl -n try get pod long-pod -o jsonpath={.status.phase}").out == "Running"
 	})
-	p.new.run(p.new.take(upgradePage, "Uninstall", "kubectl delete -k"))
+	p.new.run(p.new.take(installPage, deleteSection, "kubectl annotate"))
 	testcluster.Eventually(p.t, 2*time.Minute, "the deleted run's pod to be garbage collected", func() bool {
 		return shell(p.t, p.new.dir, "kubectl -n try get pods -o name").out == ""
 	})

@@ -58,19 +58,20 @@ func TestMarkdownParserFindsFencedAndIndentedCodeBlocks(t *testing.T) {
 }
 
 const (
-	readme       = "README.md"
-	tutorialPage = "docs/use/getting-started.md"
-	installPage  = "docs/operate/install.md"
-	upgradePage  = installPage
-	shardingPage = "docs/operate/scaling.md"
-	releasePage  = "hack/dist/README.md" // make release copies it to dist/
+	readme        = "README.md"
+	tutorialPage  = "docs/use/getting-started.md"
+	installPage   = "docs/operate/install.md"
+	upgradePage   = installPage
+	deleteSection = "Delete the data" // of installPage
+	shardingPage  = "docs/operate/scaling.md"
+	releasePage   = "hack/dist/README.md" // make release copies it to dist/
 )
 
 // chapters lists, for each page, the sections whose commands the install test must run.
 var chapters = map[string][]string{
 	readme:       {"Try it", "Install it"},
 	tutorialPage: {"On another cluster"},
-	installPage:  {"Install", "Upgrade", "Roll back", "Uninstall"},
+	installPage:  {"Install", "Upgrade", "Roll back", "Uninstall", deleteSection},
 	shardingPage: {"Enable or disable sharding", "Shard assignments", "Change the replica count"},
 }
 

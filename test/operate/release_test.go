@@ -44,7 +44,7 @@ func TestReleaseFilesInstallUpgradeAndUninstall(t *testing.T) {
 	p.new.run(r.take(releasePage, "Uninstall", "kubectl -n tekton-pipelines delete deployment"))
 	p.wantOutput("kubectl -n tekton-pipelines get deployments,pods,secrets,leases -o name", "")
 	sh(t, p.new.dir, succeeded) // the PipelineRun must still exist after the controller is uninstalled
-	p.new.run(r.take(releasePage, "Uninstall", "kubectl delete -f"))
+	p.new.run(r.take(releasePage, "Uninstall", "kubectl annotate"))
 	p.checkNoLeftovers("the release is removed")
 	for _, b := range left {
 		t.Errorf("%s, under %q: these commands were not run:\n%s", b.page, b.heading, b.text)

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -38,6 +39,45 @@ func checkNeverPruned(t *testing.T, in overlays) {
 	}
 	if checked == 0 {
 		t.Error("no manifest has a CRD or a Namespace")
+	}
+}
+
+const dataPolicy = "millrace-data"
+
+// partOf returns the label app.kubernetes.io/part-of that an object must have. The commands that remove the controller delete by that label.
+func partOf(o metav1.Object) string {
+	if o.GetName() == dataPolicy {
+		return dataPolicy
+	}
+	return "millrace"
+}
+
+// checkDataPolicy checks that exactly the overlays with CRDs have the policy, that it names each CRD, and that it outlives their deletion.
+func checkDataPolicy(t *testing.T, in overlays) {
+	t.Helper()
+	for overlay, objects := range in {
+		var crds []string
+		guards := 0
+		for _, each := range objects {
+			switch o, _ := each.(metav1.Object); {
+			case each.GetObjectKind().GroupVersionKind().Kind == "CustomResourceDefinition":
+				crds = append(crds, o.GetName())
+			case o.GetName() == dataPolicy && len(o.GetFinalizers()) > 0:
+				checkKept(t, overlay, o)
+				guards++
+			}
+		}
+		if want := len(crds) > 0 && overlay != "crds"; want != (guards == 2) {
+			t.Fatalf("%s has %d CRDs, and %d objects named %s with a finalizer", overlay, len(crds), guards, dataPolicy)
+		} else if !want {
+			continue
+		}
+		matches := named(t, of[admissionv1.ValidatingAdmissionPolicy](objects), dataPolicy).Spec.MatchConditions[0].Expression
+		for _, crd := range crds {
+			if !strings.Contains(matches, "'"+crd+"'") {
+				t.Errorf("%s: the policy does not protect %s", overlay, crd)
+			}
+		}
 	}
 }
 

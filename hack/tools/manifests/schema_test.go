@@ -152,6 +152,7 @@ func TestRenderedOverlaysAreValid(t *testing.T) {
 	t.Run("DashboardRolesMatchOurs", func(t *testing.T) { dashboardRolesMatchOurs(t, in) })
 	t.Run("MigrationKeepsMetricsAndCacheRoles", func(t *testing.T) { migrationKeepsMetricsAndCacheRoles(t, in) })
 	t.Run("ApplyResetsNoSettings", func(t *testing.T) { applyResetsNoSettings(t, in) })
+	t.Run("PolicyProtectsCRDsAndNamespaces", func(t *testing.T) { checkDataPolicy(t, in) })
 	t.Run("CRDsAndNamespacesAreNeverPruned", func(t *testing.T) { checkNeverPruned(t, in) })
 	t.Run("TrialFailsClosed", func(t *testing.T) { checkTrialFailsClosed(t, in) })
 	t.Run("RunsOnLinuxWithAnyUID", func(t *testing.T) { runsOnLinuxWithAnyUID(t, in) })
@@ -174,7 +175,7 @@ func checkObjectsAndLabels(t *testing.T, in overlays) {
 		}
 		for _, each := range objects {
 			object, is := each.(metav1.Object)
-			if !is || object.GetLabels()["app.kubernetes.io/version"] != version || object.GetLabels()["app.kubernetes.io/part-of"] != "millrace" {
+			if !is || object.GetLabels()["app.kubernetes.io/version"] != version || object.GetLabels()["app.kubernetes.io/part-of"] != partOf(object) {
 				t.Errorf("%s: %T %s lacks the version or part-of label: %v", overlay, each, object.GetName(), object.GetLabels())
 			}
 		}

@@ -15,7 +15,7 @@ patches:
 # Tekton keeps its CRDs, namespaces, ConfigMaps, roles and Service.
 - target: {kind: CustomResourceDefinition|Namespace|ConfigMap}
   patch: &delete '{apiVersion: v1, kind: any, metadata: {name: any}, $patch: delete}'
-- target: {name: tekton-.*|millrace-(info|view|edit)}
+- target: {name: tekton-.*|millrace-(info|view|edit|data)}
   patch: *delete
 - target: {kind: Role, name: millrace-webhook}
   patch: |
