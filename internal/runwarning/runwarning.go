@@ -30,6 +30,7 @@ const (
 	LogNotKept              Reason = "LogNotKept"
 	NotPrestarted           Reason = "NotPrestarted"
 	NotReused               Reason = "NotReused"
+	ParamValueIgnored       Reason = "ParamValueIgnored"
 	StaleReference          Reason = "StaleReference"
 	WaitingPodReplaced      Reason = "WaitingPodReplaced"
 	WorkspaceFilesDiffer    Reason = "WorkspaceFilesDiffer"
@@ -39,7 +40,7 @@ const (
 func Reasons() []Reason {
 	return []Reason{
 		AnnotationIgnored, CacheFailed, CacheNotRecorded, ClaimNotMarked, DefinitionWarning, FailedToRetrieveSecret, FailuresNotListed, InvalidAnnotation,
-		InvalidNamespaceDefault, LogNotKept, NotPrestarted, NotReused, StaleReference, WaitingPodReplaced, WorkspaceFilesDiffer,
+		InvalidNamespaceDefault, LogNotKept, NotPrestarted, NotReused, ParamValueIgnored, StaleReference, WaitingPodReplaced, WorkspaceFilesDiffer,
 	}
 }
 

@@ -110,6 +110,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	for _, o := range all {
 		referenceChecker{referrer: o, index: in.index, totals: &in.Report, hasDefaultWorkspace: cfg.DefaultWorkspace}.check()
 		portabilityChecker{o, in.index, cfg}.check()
+		checkParamDefaults(o)
 	}
 	for _, o := range all {
 		checkVariablesIn(o, in.index, crds.AnnotationConcurrencyGroup, Error, "the run fails") // needs the params of all references

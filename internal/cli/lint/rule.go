@@ -23,6 +23,7 @@ const (
 	ruleResolverParam       Rule = "resolver-param"
 	ruleUnknownParam        Rule = "unknown-param"
 	ruleParamType           Rule = "param-type"
+	ruleParamDefault        Rule = "param-default"
 	ruleUnknownResult       Rule = "unknown-result"
 	ruleUnknownTask         Rule = "unknown-task"
 	ruleAmbiguousDefinition Rule = "ambiguous-definition"
@@ -44,7 +45,7 @@ const (
 func allRules() []Rule {
 	return []Rule{
 		ruleSyntax, RuleDuplicateKey, ruleUnquotedValue, RuleUnknownField, ruleAdmission, ruleScriptInjection, ruleDeprecated, ruleAnnotation,
-		ruleUnknownVariable, ruleResolverParam, RuleMissingParam, ruleUnknownParam, ruleParamType, RuleWorkspace,
+		ruleUnknownVariable, ruleResolverParam, RuleMissingParam, ruleUnknownParam, ruleParamType, ruleParamDefault, RuleWorkspace,
 		ruleUnknownResult, ruleUnknownTask, RuleMissingDefinition, ruleAmbiguousDefinition, RulePortability,
 	}
 }

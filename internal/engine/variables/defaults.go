@@ -40,6 +40,49 @@ func ResolveUsed(body any, specs crds.ParamSpecs, given crds.Params, budget *Bud
 	return r.expandDefaults(r.dependencies(crds.NewArray(texts...)))
 }
 
+// PinTaskDefaults expands each of a Task's string defaults that refers to exactly one other param. As in Tekton, it uses the other param's
+// default, even if a run overrides that param. Resolve gives the other references the run's values; Tekton leaves those unexpanded.
+// references holds the variable of each expanded default, by the index in specs.
+func PinTaskDefaults(specs crds.ParamSpecs, budget *Budget) (_ crds.ParamSpecs, references map[int]string) {
+	defaults := New().Marked()
+	defaults.Budget = budget
+	for _, spec := range specs {
+		if spec.Default != nil && len(ParamReferences(spec.Default.StringVal)) == 0 {
+			defaults.SetParam("params."+spec.Name, *spec.Default)
+		}
+	}
+	specs, references = slices.Clone(specs), map[int]string{}
+	for i, spec := range specs {
+		if spec.Default == nil {
+			continue
+		}
+		if names := ParamReferences(spec.Default.StringVal); len(names) == 1 && defaults.Known(names[0]) {
+			pinned := crds.NewString(defaults.Text(spec.Default.StringVal))
+			specs[i].Default, references[i] = &pinned, names[0]
+			defaults.SetParam("params."+spec.Name, pinned)
+		}
+	}
+	return specs, references
+}
+
+// DescribePinned returns the warning for a param whose default, which PinTaskDefaults has expanded, lacks a run's value for the variable.
+func DescribePinned(param, variable string) string {
+	return fmt.Sprintf("in the default of param %q, $(%s) gives that param's default, as on Tekton, and not this run's value; "+
+		"pass %[1]q too, or use $(%[2]s) in the steps", param, variable)
+}
+
+// ParamReferences returns the distinct $(params.*) references of a string.
+func ParamReferences(s string) []string {
+	var names []string
+	reference.Each(s, func(name string) {
+		if strings.HasPrefix(name, "params.") {
+			names = append(names, name)
+		}
+	})
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 type defaultsResolver struct {
 	expandedParams      Set // the expanded values of the params that defaults have referred to so far
 	values, givenValues map[string]crds.ParamValue

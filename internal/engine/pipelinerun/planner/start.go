@@ -81,7 +81,7 @@ func (p *Planner) recordTaskChecks(written *crds.PipelineSpec) {
 	maps.Copy(status.Annotations, stale)
 	maps.Copy(status.Annotations, check.MistypedResults(s, p.Definitions))
 	maps.Copy(status.Annotations, check.BindingParams(s, p.Definitions))
-	status.Annotations = runwarning.Add(status.Annotations, warnings...)
+	status.Annotations = runwarning.Add(status.Annotations, append(warnings, check.IgnoredValues(s, written)...)...)
 }
 
 // runWithInitialStatus returns a copy of the run with its inherited metadata and its first status.

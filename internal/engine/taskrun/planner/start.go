@@ -72,6 +72,7 @@ func (pl *Planner) startRun(spec *crds.TaskSpec) Plan {
 	runStatus.Provenance, runStatus.Steps = runProvenance(&pl.Observation, pl.Config), pl.StepActions.Provenance(taskspec.Written(pl.Run, pl.Task), spec)
 	runStatus.ResolvedTaskNamespace = taskspec.ActionNamespace(pl.Run, pl.Task)
 	runStatus.Annotations = runwarning.Add(runStatus.Annotations, taskspec.StaleReferences(pl.Run, pl.Task, pl.StepActions)...)
+	runStatus.Annotations = runwarning.Add(runStatus.Annotations, taskspec.IgnoredValues(pl.Run, taskspec.Written(pl.Run, pl.Task))...)
 	return withMetadataFirst(metadata, pl.createPod("the run has not begun", pl.startedStatus(runStatus)))
 }
 

@@ -1,18 +1,15 @@
 package taskspec
 
 import (
-	"slices"
-	"strings"
-
 	"millrace/crds"
-	"millrace/internal/api/reference"
 	"millrace/internal/engine/variables"
+	"millrace/internal/runwarning"
 )
 
 // paramValues returns a run's param values, with defaults applied. A cycle of references among the
 // defaults is an error only if the task uses one of those params.
 func paramValues(spec *crds.TaskSpec, passed crds.Params, budget *variables.Budget) (map[string]crds.ParamValue, error) {
-	specs := expandDefaultsLikeTekton(spec.Params, budget)
+	specs, _ := variables.PinTaskDefaults(spec.Params, budget)
 	if values, err := variables.Resolve(specs, passed, budget); err == nil {
 		return values, nil
 	}
@@ -21,41 +18,21 @@ func paramValues(spec *crds.TaskSpec, passed crds.Params, budget *variables.Budg
 	return variables.ResolveUsed(body, specs, passed, budget)
 }
 
-// expandDefaultsLikeTekton expands each string default that refers to exactly one other param. As
-// in Tekton, it uses the other param's default, even if the run overrides that param. Other
-// references in defaults get the run's values later; Tekton leaves those unexpanded.
-func expandDefaultsLikeTekton(specs crds.ParamSpecs, budget *variables.Budget) crds.ParamSpecs {
-	defaults := variables.New().Marked()
-	defaults.Budget = budget
-	for _, spec := range specs {
-		if spec.Default != nil && len(paramReferences(spec.Default.StringVal)) == 0 {
-			defaults.SetParam("params."+spec.Name, *spec.Default)
+// IgnoredValues returns a warning for each default that the run uses, and that lacks the run's value of the param to which it refers.
+func IgnoredValues(run *crds.TaskRun, spec *crds.TaskSpec) (warnings []runwarning.Warning) {
+	specs, references := variables.PinTaskDefaults(spec.Params, variables.NewBudget())
+	if len(references) == 0 {
+		return nil
+	}
+	actual, passed := RunVariables(run, spec), variables.Values(nil, run.Spec.Params)
+	for i, param := range spec.Params {
+		_, overridden := passed[param.Name]
+		if name, pinned := references[i]; pinned && !overridden &&
+			variables.Plain(actual.Text(param.Default.StringVal)) != variables.Plain(specs[i].Default.StringVal) {
+			warnings = append(warnings, runwarning.Warning{Reason: runwarning.ParamValueIgnored, Message: variables.DescribePinned(param.Name, name)})
 		}
 	}
-	specs = slices.Clone(specs)
-	for i, spec := range specs {
-		if spec.Default == nil {
-			continue
-		}
-		if names := paramReferences(spec.Default.StringVal); len(names) == 1 && defaults.Known(names[0]) {
-			pinned := crds.NewString(defaults.Text(spec.Default.StringVal))
-			specs[i].Default = &pinned
-			defaults.SetParam("params."+spec.Name, pinned)
-		}
-	}
-	return specs
-}
-
-// paramReferences returns the distinct $(params.*) references of a string.
-func paramReferences(s string) []string {
-	var names []string
-	reference.Each(s, func(name string) {
-		if strings.HasPrefix(name, "params.") {
-			names = append(names, name)
-		}
-	})
-	slices.Sort(names)
-	return slices.Compact(names)
+	return warnings
 }
 
 // RunVariables returns the params to substitute into workspace bindings and the pod template.

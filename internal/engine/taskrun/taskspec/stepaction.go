@@ -185,7 +185,7 @@ func undeclaredParamsInDefaults(specs crds.ParamSpecs, passed map[string]crds.Pa
 		if _, overridden := passed[spec.Name]; overridden || spec.Default == nil {
 			continue
 		}
-		for _, name := range paramReferences(spec.Default.StringVal) {
+		for _, name := range variables.ParamReferences(spec.Default.StringVal) {
 			if v, ok := reference.Of("params", name); ok && !declared[v.Name] && !declared[v.Name+v.Rest] {
 				unknown = append(unknown, name)
 			}

@@ -1,0 +1,51 @@
+package lint
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/crds"
+	"millrace/internal/engine/variables"
+)
+
+// checkParamDefaults warns of each default of a Task that ignores what a run passes for the param to which the default refers.
+// The defaults of a Pipeline or a StepAction get the passed value.
+func checkParamDefaults(o *Object) {
+	at := field.NewPath("spec")
+	switch v := o.Typed.(type) {
+	case *crds.Task:
+		checkTaskDefaults(o, &v.Spec, at)
+	case *crds.TaskRun:
+		checkTaskDefaults(o, v.Spec.TaskSpec, at.Child("taskSpec"))
+	case *crds.Pipeline:
+		checkEmbeddedDefaults(o, &v.Spec, at)
+	case *crds.PipelineRun:
+		checkEmbeddedDefaults(o, v.Spec.PipelineSpec, at.Child("pipelineSpec"))
+	}
+}
+
+func checkEmbeddedDefaults(o *Object, spec *crds.PipelineSpec, at *field.Path) {
+	if spec == nil {
+		return
+	}
+	eachTask(spec, at, func(t *crds.PipelineTask, at *field.Path) {
+		if t.TaskSpec != nil {
+			checkTaskDefaults(o, &t.TaskSpec.TaskSpec, at.Child("taskSpec"))
+		}
+		checkEmbeddedDefaults(o, t.PipelineSpec, at.Child("pipelineSpec"))
+	})
+}
+
+func checkTaskDefaults(o *Object, spec *crds.TaskSpec, at *field.Path) {
+	if spec == nil {
+		return
+	}
+	_, references := variables.PinTaskDefaults(spec.Params, variables.NewBudget())
+	for _, i := range slices.Sorted(maps.Keys(references)) {
+		o.report(ruleParamDefault, Warning, at.Child("params").Index(i).Child("default").String(), fmt.Sprintf(
+			"$(%.80[1]s) gives that param's default here, even if a run passes another value: remove this default, or use $(%.80[1]s) in the steps", references[i]))
+	}
+}
