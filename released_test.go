@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -126,15 +127,25 @@ func TestReleasedReuseRecordWithoutEvidenceRunsEveryTask(t *testing.T) {
 	})
 }
 
-func TestReleasedCacheRecordIsRestored(t *testing.T) {
+// These releases did not record for which images they saved a directory. Package buildcache tests that their entries are still read.
+func TestReleasedCacheOfADirectoryStartsEmptyWithoutAWarning(t *testing.T) {
 	withEachRelease(t, []string{storedBy060, storedBy070}, func(n restoredNamespace) {
 		record, _ := n.server.Object("resolutionrequests", n.key("millrace-caches"))
 		var entry struct{ Digest string }
 		for _, value := range apiserver.As[crds.ResolutionRequest](record).Status.Annotations {
 			require.NoError(n.t, json.Unmarshal([]byte(value), &entry))
 		}
-		n.copyRun("saves", "restores")
-		n.wantInPod("restores-a-pod", entry.Digest)
+		source, _ := n.server.Object(crds.ResourcePipelineRuns, n.key("saves"))
+		run := apiserver.As[crds.PipelineRun](source)
+		run.Spec.PipelineSpec.Tasks[0].TaskSpec.Steps[0].Image += "@sha256:" + strings.Repeat("1", 64) // no registry could resolve the tag
+		n.create(crds.ResourcePipelineRuns, map[string]any{
+			"metadata": map[string]any{"namespace": n.name, "name": "restores", "annotations": run.Annotations}, "spec": run.Spec,
+		})
+		time.Sleep(time.Minute)
+		n.wantInPod("restores-a-pod", "cache-restore")
+		pod, _ := n.server.Object("pods", n.key("restores-a-pod"))
+		require.Equal(n.t, strings.Contains(fmt.Sprint(pod.Object), entry.Digest), false)
+		require.Equal(n.t, pod.GetAnnotations()[crds.AnnotationCacheWarnings], "")
 	})
 }
 

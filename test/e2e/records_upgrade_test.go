@@ -60,7 +60,7 @@ func (s registrySpace) holdRecords() (check func()) {
 		s.completes("pipelinerun/retest", "", "Succeeded", `reused from PipelineRun "tested": build`)
 		s.wantOut("retest-test", "tested-build")
 		s.completes("pipelinerun/restores", "", "Succeeded")
-		s.wantOut("restores-a", "saves-a\nrestores-a")
+		s.wantOut("restores-a", "restores-a") // the earlier release did not record for which image it saved the cache
 	}
 }
 

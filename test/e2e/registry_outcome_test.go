@@ -92,6 +92,32 @@ func (s registrySpace) finallySeesWhatACancelledTaskWrote(string) {
 	s.wantOut("r-destroy", "env-42")
 }
 
+func (s registrySpace) laterTasksSeeWhatSidecarsWriteAsTheyStop(string) {
+	// Each sidecar appends its name to the task's report, a second after its stop signal.
+	task := func(name, script, exit string) string {
+		sidecar := func(kind, fields, exit string) string {
+			return fmt.Sprintf(`{name: %[2]s, image: busybox, workingDir: /workspace/w, %[3]s
+  script: "trap 'sleep 1; echo %[2]s >>%[1]s.report; %[4]s' TERM; touch %[1]s.%[2]s.up; while :; do sleep 0.1; done"}`, name, kind, fields, exit)
+		}
+		sidecars := "sidecars: [" + sidecar("native", "restartPolicy: Always,", "exit") + ", " + sidecar("regular", "", exit) + "], steps:"
+		script = fmt.Sprintf("until [ -e %s.regular.up -a -e %[1]s.native.up ]; do sleep 0.1; done", name) + script
+		return strings.Replace(fileTask(name, "onError: continue", script), "steps:", sidecars, 1)
+	}
+	s.create(s.pipelineRun("r", "", task("passes", "", "exit")+task("fails", "; false", "exit")+task("stubborn", "", "true")+
+		task("timeout", hangs, "true")+task("cancelled", hangs, "exit"), fileTask("check", "", "grep . *.report | xargs")))
+	s.untilHangs("r-timeout")
+	s.timeOut("taskrun/r-timeout")
+	s.untilHangs("r-cancelled")
+	s.must("patch", "taskrun/r-cancelled", "--type=merge", "-p", `{"spec": {"status": "TaskRunCancelled"}}`)
+	s.completes("taskrun/r-stubborn", "", "Succeeded")
+	s.completes("taskrun/r-check", "", "Succeeded")
+	var want []string
+	for _, name := range []string{"cancelled", "fails", "passes", "stubborn", "timeout"} {
+		want = append(want, name+".report:regular", name+".report:native")
+	}
+	s.wantOut("r-check", strings.Join(want, " "))
+}
+
 func (s registrySpace) lostFilesStopTheirUsers(cli string) {
 	const lost = `the changes of task "scan (r-scan)" to workspace "w" are lost (pod "r-scan-pod" was deleted before its steps completed; ` +
 		"its workspace files were not passed on: its pod is gone)"

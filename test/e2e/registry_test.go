@@ -69,7 +69,7 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
 		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared, "Tools": registrySpace.toolNamesWorkForAnyUser,
 		"Secrets": registrySpace.secretsStayWhereStepsPutThem,
-		"Home":    registrySpace.loginsInHomeStayInTheirPod,
+		"Home":    registrySpace.loginsInHomeStayInTheirPod, "Sidecars": registrySpace.laterTasksSeeWhatSidecarsWriteAsTheyStop,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -203,8 +203,9 @@ func TestSchemasOfferEachAnnotationOnItsKinds(t *testing.T) {
 	must(t, err)
 	page, err := os.ReadFile(annotationsPage)
 	must(t, err)
-	// Every annotation can be set on a PipelineRun.
-	if got, want := len(byKind["PipelineRun"]), bytes.Count(page, []byte("\nThis annotation ")); got != want {
+	// Every annotation can be set on a PipelineRun, except those for CRDs.
+	forCRDs := bytes.Count(page, []byte("- Set on: CustomResourceDefinition"))
+	if got, want := len(byKind["PipelineRun"]), bytes.Count(page, []byte("\nThis annotation "))-forCRDs; got != want {
 		t.Errorf("a PipelineRun has %d annotations, want the %d in %s", got, want, annotationsPage)
 	}
 	if task := byKind["Task"]; task["millrace.dev/retry-on"] == nil || task["millrace.dev/fail-fast"] != nil {
