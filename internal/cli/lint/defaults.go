@@ -46,6 +46,7 @@ func checkTaskDefaults(o *Object, spec *crds.TaskSpec, at *field.Path) {
 	_, references := variables.PinTaskDefaults(spec.Params, variables.NewBudget())
 	for _, i := range slices.Sorted(maps.Keys(references)) {
 		o.report(ruleParamDefault, Warning, at.Child("params").Index(i).Child("default").String(), fmt.Sprintf(
-			"$(%.80[1]s) gives that param's default here, even if a run passes another value: remove this default, or use $(%.80[1]s) in the steps", references[i]))
+			"$(%.80[1]s) gives that param's default here, even if a run passes another value: remove this default, or use $(%.80[1]s) in the steps",
+			references[i]))
 	}
 }

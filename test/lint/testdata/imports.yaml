@@ -77,9 +77,9 @@ internal/engine/features: [crds, internal/engine/features/caches, internal/engin
   internal/engine/features/failures, internal/engine/features/local, internal/engine/features/masking, internal/engine/features/memory,
   internal/engine/features/prestart, internal/engine/features/registryworkspaces, internal/engine/features/rerun, internal/engine/features/reserve,
   internal/engine/features/restores, internal/engine/features/takeover, internal/engine/features/usage, internal/engine/pipelinerun, internal/engine/taskrun]
-internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect, internal/base/notes,
-  internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/resolution, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect,
+  internal/base/imageconfig, internal/base/notes, internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/resolution,
+  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
   internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call,
   test/util/fixture, test/util/require]
 internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/taskrun, internal/engine/taskrun/layout,
@@ -98,13 +98,13 @@ internal/engine/features/masking: [crds, internal/api/graph, internal/api/valida
 internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory,
   test/util/fixture]
-internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes,
-  internal/engine/controls, internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun, internal/engine/pipelinerun/children,
-  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/rerunplan, internal/engine/taskrun,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing, internal/runwarning,
-  test/util/fixture]
+internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/imageconfig,
+  internal/base/notes, internal/engine/controls, internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun,
+  internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure,
+  internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/rerunplan,
+  internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing,
+  internal/runwarning, test/util/fixture, test/util/require]
 internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
   internal/runwarning, test/util/fixture]
 internal/engine/features/restores: [crds, internal/base/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,

@@ -18,7 +18,8 @@ func TestCachesShareTheLimitsOfTheirVolumesAndPod(t *testing.T) {
   volumes: [{name: disk, emptyDir: {sizeLimit: "100"}}, {name: memory, emptyDir: {medium: Memory, sizeLimit: "900"}},
     {name: pvc, persistentVolumeClaim: {claimName: c}}],
   steps: [{image: "i@sha256:1", command: [c], computeResources: {limits: {ephemeral-storage: "3000"}},
-    volumeMounts: [{name: disk, mountPath: /disk}, {name: memory, mountPath: /memory}, {name: pvc, mountPath: /pvc}]}, {image: "i@sha256:1", command: [c]}]}}}`), run))
+    volumeMounts: [{name: disk, mountPath: /disk}, {name: memory, mountPath: /memory}, {name: pvc, mountPath: /pvc}]},
+    {image: "i@sha256:1", command: [c]}]}}}`), run))
 	in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{Features: []pod.Feature{TaskRuns(nil, nil).Pod}}}
 	var all []cache
 	for _, dir := range []string{"/disk/a", "/disk/b", "/memory", "/pvc/a", "/own"} {
