@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/runwarning"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
@@ -63,10 +64,18 @@ func (n restoredNamespace) key(name string) types.NamespacedName {
 }
 
 // copyRun creates a PipelineRun like a stored one, and lets the controller start it.
-func (n restoredNamespace) copyRun(stored, name string) {
+func (n restoredNamespace) copyRun(stored, name string) { n.copyRunWith(stored, name, nil) }
+
+// rerun is like copyRun, but the copy continues the stored run.
+func (n restoredNamespace) rerun(stored, name string) {
+	n.copyRunWith(stored, name, map[string]string{crds.AnnotationRerunOf: stored})
+}
+
+func (n restoredNamespace) copyRunWith(stored, name string, annotations map[string]string) {
 	source, _ := n.server.Object(crds.ResourcePipelineRuns, n.key(stored))
+	annotations = collect.Merged(source.GetAnnotations(), annotations)
 	n.create(crds.ResourcePipelineRuns, map[string]any{
-		"metadata": map[string]any{"namespace": n.name, "name": name, "annotations": source.GetAnnotations()}, "spec": source.Object["spec"],
+		"metadata": map[string]any{"namespace": n.name, "name": name, "annotations": annotations}, "spec": source.Object["spec"],
 	})
 	time.Sleep(time.Minute)
 }
@@ -110,7 +119,7 @@ func TestReleasedSharedPinsAreUsed(t *testing.T) {
 func TestReleasedReuseRecordIsContinued(t *testing.T) {
 	withEachRelease(t, []string{storedBy070, storedBy080}, func(n restoredNamespace) {
 		claim := n.server.Objects("persistentvolumeclaims")[0].GetName()
-		n.copyRun("tested", "retest")
+		n.rerun("tested", "retest")
 		n.wantInPod("retest-test-pod", `"claimName":"`+claim+`"`)
 		if _, ok := n.server.Object(crds.ResourceTaskRuns, n.key("retest-build")); ok {
 			n.t.Error("the task build ran again")
@@ -118,12 +127,12 @@ func TestReleasedReuseRecordIsContinued(t *testing.T) {
 	})
 }
 
-// The stored run's key has no commit, and its failed task could write to the PVC.
-func TestReleasedReuseRecordWithoutEvidenceRunsEveryTask(t *testing.T) {
-	withStoredRecords(t, storedBy060, func(n restoredNamespace) {
-		n.copyRun("tested", "retest")
-		n.wantInPod("retest-build-pod", "retest-build")
-		require.Contains(n.t, n.pipelineRun("retest").Status.Annotations[crds.StatusNotReused], "commit")
+// The stored runs declare no reusable task.
+func TestRetestOfAReleasedRunExecutesEveryTask(t *testing.T) {
+	withEachRelease(t, []string{storedBy060, storedBy070, storedBy080}, func(n restoredNamespace) {
+		n.copyRunWith("tested", "retest", map[string]string{crds.AnnotationReusableTasks: "build"})
+		n.wantInPod("retest-build-pod", "step-")
+		require.Contains(n.t, n.pipelineRun("retest").Status.Annotations[crds.StatusNotReused], "millrace.dev/reus")
 	})
 }
 
@@ -154,7 +163,7 @@ func TestReleasedReadsAreCompared(t *testing.T) {
 	withStoredRecords(t, storedBy080, func(n restoredNamespace) {
 		_, err := n.actor.Patch("configmaps", "", n.key("settings"), `{"data":{"level":"2"}}`)
 		require.NoError(n.t, err)
-		n.copyRun("tested", "retest")
+		n.rerun("tested", "retest")
 		n.wantInPod("retest-build-pod", "settings")
 		require.Contains(n.t, n.pipelineRun("retest").Status.Annotations[crds.StatusNotReused], "settings")
 	})

@@ -37,6 +37,13 @@ const (
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
 	//   - See: Concurrency groups (docs/use/concurrency.md)
 	AnnotationConcurrencyPolicy = "millrace.dev/concurrency-policy"
+	// AnnotationConcurrencyOrder says when the event behind a run happened. With `cancel-in-progress`, a run does not
+	// cancel a run that has a higher number, so a late or redelivered webhook does not cancel a newer commit's run.
+	//   - Value: a whole number, such as the time of the push in seconds since 1970
+	//   - Default: the order is unknown, as with an empty value
+	//   - Set on: PipelineRun, TaskRun
+	//   - See: Concurrency groups (docs/use/concurrency.md)
+	AnnotationConcurrencyOrder = "millrace.dev/concurrency-order"
 )
 
 // Users write these annotations on a run or its definition. Read by controls, which copies the first three to the status.
@@ -103,13 +110,20 @@ const (
 	//   - Set on: PipelineRun, only when you create it
 	//   - See: Rerun (docs/use/rerun.md)
 	AnnotationRerunOf = "millrace.dev/rerun-of"
-	// AnnotationReuseKey makes a new PipelineRun continue the latest run with the same key, if that run failed and had
-	// the same definitions and params. The tasks that succeeded in that run do not run again.
+	// AnnotationReuseKey makes a new PipelineRun a retest of the latest run with the same key, if that run failed and had
+	// the same pipeline and params. The retest reuses only the tasks that `millrace.dev/reusable-tasks` names.
 	//   - Value: text that contains the full hash of the commit under test. It may use string params.
 	//   - Default: every task runs, as with an empty value
-	//   - Set on: Pipeline, PipelineRun
+	//   - Set on: PipelineRun
 	//   - See: Rerun (docs/use/rerun.md)
 	AnnotationReuseKey = "millrace.dev/reuse-key"
+	// AnnotationReusableTasks names the tasks whose only effects are their results and workspace files. A run with a
+	// reuse key reuses no other task.
+	//   - Value: names from the pipeline's `tasks`, separated by commas, such as `fetch-source, build`
+	//   - Default: a reuse key reuses nothing, as with an empty value
+	//   - Set on: Pipeline, PipelineRun
+	//   - See: Rerun (docs/use/rerun.md)
+	AnnotationReusableTasks = "millrace.dev/reusable-tasks"
 )
 
 // Package features/rerun writes these keys, and package rerunplan decides from them whether tasks can be reused.
@@ -350,8 +364,8 @@ const (
 	// AnnotationSkipFinally holds a PipelineRun's UID. It makes the spec.status CancelledRunFinally act as Cancelled, which
 	// Pipelines-as-Code would report before the run has completed, as a success. "millrace cancel" and the webhook write it, and package pipelinerun reads it.
 	AnnotationSkipFinally = "millrace.dev/skip-finally"
-	// AnnotationCopied marks a user's copy of a run, if it keeps the labels of Tekton Triggers or metadata that a new run may not have.
-	// "millrace rerun" writes it, and package origin reads it.
+	// AnnotationCopied marks a user's copy of a run, if it keeps the labels of Tekton Triggers, the policy cancel-in-progress,
+	// or metadata that a new run may not have. "millrace rerun" writes it, and package origin reads it.
 	AnnotationCopied = "millrace.dev/copied"
 	// AnnotationReuseRequest holds "RERUN/SOURCE", where SOURCE names the run whose tasks are reused. Only the run named RERUN reuses them,
 	// so a copy of that run does not. Package features/rerun writes it, and package rerunplan reads it.
@@ -409,7 +423,7 @@ const (
 	StatusOrigin          = "millrace.dev/origin"            // NAME/UID of the first run in a series of reruns; also read by package prune
 	StatusReused          = "millrace.dev/reused"            // the child runs that the rerun reuses, as JSON
 	StatusRepeated        = "millrace.dev/repeated"          // the tasks that run again although they succeeded, as JSON
-	StatusSourcePipeline  = "millrace.dev/source-pipeline"   // the pipeline of the run being rerun, as JSON; removed when the rerun starts
+	StatusSourcePipeline  = "millrace.dev/source-pipeline"   // the Pipeline of the run being rerun, as JSON; removed when the rerun starts
 	StatusSourceHadChains = "millrace.dev/source-had-chains" // set if Tekton Chains watched the run being rerun
 	StatusWithheld        = "millrace.dev/withheld-results"  // artifact results moved out of status.results so that Tekton Chains cannot sign them
 )

@@ -113,12 +113,24 @@ func TestRerunRefusesAnUploadThatAFailedTaskHasChanged(t *testing.T) {
 	}
 }
 
-func TestRerunListsItsTasksAndWarnsIfThePipelineChanged(t *testing.T) {
+func TestRerunListsEveryTaskOfAnEditedPipeline(t *testing.T) {
+	const list = "TASK   ACTION  REASON\nclone  run     nothing can be reused\ngate   run     nothing can be reused\n"
+	const want = `Warning: every task runs again: Pipeline "p" has changed since a ran` + "\n"
+	for _, ref := range []string{"{name: p}", "{resolver: cluster, params: [{name: name, value: p}, {name: namespace, value: ci}]}"} {
+		c, _ := failedRun(t)
+		c.put("pipelineruns/a", "spec: {pipelineSpec: null, pipelineRef: "+ref+"}")
+		c.put("pipelines/p", "{kind: Pipeline, metadata: {generation: 2}, spec: {tasks: [{name: clone}, {name: gate}]}}")
+		if code, out, errOut, _ := c.rerun(t, "--failed", "--dry-run"); code != 0 || out != list || errOut != want {
+			t.Errorf("%s: exit %d\n%s%s\nwant\n%s%s", ref, code, out, errOut, list, want)
+		}
+	}
+}
+
+func TestRerunListsItsTasksAndWarnsOfWhatItCannotCheck(t *testing.T) {
 	refers := func(c *rerunCluster, ref, tasks string) {
 		c.put("pipelineruns/a", "spec: {pipelineSpec: null, pipelineRef: "+ref+"}")
 		c.put("pipelines/p", "{kind: Pipeline, metadata: {generation: 2}, spec: {tasks: "+tasks+"}}")
 	}
-	const changed = `Warning: Pipeline "p" has changed since a ran; the rerun uses the version that a ran. Omit --failed to run the current version` + "\n"
 	for name, test := range map[string]struct {
 		change func(c *rerunCluster, run string)
 		want   string
@@ -139,14 +151,10 @@ func TestRerunListsItsTasksAndWarnsIfThePipelineChanged(t *testing.T) {
 			refers(c, "{name: p}", tasks)
 			c.put("pipelineruns/a", "status: {pipelineSpec: {tasks: "+tasks+"}}")
 		}, ""},
-		"changed Pipeline": {func(c *rerunCluster, _ string) { refers(c, "{name: p}", "[{name: clone}, {name: deploy}]") }, changed},
-		"cluster resolver": {func(c *rerunCluster, _ string) {
-			refers(c, "{resolver: cluster, params: [{name: name, value: p}, {name: namespace, value: ci}]}", "[{name: clone}]")
-		}, changed},
 		"remote Pipeline": {
 			func(c *rerunCluster, _ string) { refers(c, "{resolver: git}", "[]") },
 			`Warning: cannot check whether the Pipeline from resolver "git" has changed; ` +
-				`the rerun uses the version that a ran. Omit --failed to run the current version` + "\n",
+				`if it has, every task runs with the current version` + "\n",
 		},
 		"no permission": {func(c *rerunCluster, _ string) { c.Forbid("/persistentvolumeclaims") },
 			`Warning: cannot check whether PVC "pvc" exists: no RBAC rule` + "\n"},

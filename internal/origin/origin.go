@@ -126,6 +126,18 @@ func IsCopy(run metav1.Object) bool {
 	return annotations[crds.AnnotationCopied] != "" || annotations[crds.AnnotationRerunOf] != "" || run.GetLabels()[crds.LabelDashboardRerunOf] != ""
 }
 
+// IsRepeat reports whether a user has asked for a run of a commit that may have had one before, with a copy, a comment or a check's button.
+func IsRepeat(run metav1.Object) bool {
+	annotations := run.GetAnnotations()
+	event := annotations[pac.EventType]
+	return IsCopy(run) || isComment(event) && event != "ok-to-test-comment" || isPush(event) && isCheckRerun(annotations)
+}
+
+// Trigger returns EVENTLISTENER/TRIGGER for a run of Tekton Triggers, or "".
+func Trigger(run metav1.Object) string {
+	return strings.Trim(run.GetLabels()[labelEventListener]+"/"+run.GetLabels()[labelTrigger], "/")
+}
+
 // fromMetadata returns the origin of a top-level run. unnamed is the origin of a user's run that names no branch.
 func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	_, isTaskRun := run.(*crds.TaskRun)
@@ -155,7 +167,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 		o = unnamed
 	}
 	if triggered && o.Kind == Unknown { // a trigger for pushes must not reuse the tasks of one for pull requests
-		o.Name = "(trigger " + strings.Trim(run.GetLabels()[labelEventListener]+"/"+run.GetLabels()[labelTrigger], "/") + ")"
+		o.Name = "(trigger " + Trigger(run) + ")"
 	}
 	if project := strings.TrimSpace(run.GetAnnotations()[crds.AnnotationCacheProject]); !pac.Created(run) && !hasVariable(project) {
 		o.Project = limited(project)

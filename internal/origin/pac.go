@@ -26,10 +26,10 @@ func fromPAC(annotations map[string]string) Origin {
 	switch {
 	case annotations[pac.Repository] == "":
 		o = unknown(PAC, "the annotations of Pipelines-as-Code are missing")
-	case event == "incoming" && branch != pushed: // the caller names the branch that has the YAML, and may pass any commit as a param
+	case event == pac.Incoming && branch != pushed: // the caller names the branch that has the YAML, and may pass any commit as a param
 		o = unknown(PAC, "an incoming webhook can build any commit; if this one builds its branch, "+setBranch)
 		o.Target = pushed.Name
-	case event == "incoming" && sameRef:
+	case event == pac.Incoming && sameRef:
 	case number != "" && (!sameRef || !sameRepository(annotations) || !mayBePush(event)):
 		o.Source = Source{Kind: PullRequest, Name: limited(number) + " (" + fromRef(source).Name + ")", Target: pushed.Name}
 	case !sameRef, event != "" && !mayBePush(event):
@@ -54,7 +54,7 @@ func fromPAC(annotations map[string]string) Origin {
 func targetOf(annotations map[string]string) (_ Source, sameRef bool) {
 	source, target, event := annotations[pac.SourceBranch], annotations[pac.TargetBranch], annotations[pac.EventType]
 	sameRef = source == target
-	if (isPush(event) || event == "incoming") && withoutPrefixes(source) == withoutPrefixes(target) {
+	if (isPush(event) || event == pac.Incoming) && withoutPrefixes(source) == withoutPrefixes(target) {
 		sameRef = true
 		if len(source) > len(target) {
 			target = source

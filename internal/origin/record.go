@@ -86,7 +86,7 @@ func (o Origin) Continuing(earlier Origin) Origin {
 // LimitCopy edits the metadata of a new run that was copied from a run with the origin o, so that it keeps that origin
 // if it can, and gets no more trust. A copy loses the keys of Pipelines-as-Code and the original's status.
 func (o Origin) LimitCopy(copied *metav1.ObjectMeta) {
-	if _, triggered := copied.Labels[labelEventListener]; triggered {
+	if _, triggered := copied.Labels[labelEventListener]; triggered || copied.Annotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel {
 		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCopied, "true")
 	}
 	own := Of(copied, nil)

@@ -52,7 +52,7 @@ func (s registrySpace) holdRecords() (check func()) {
 		s.t.Helper()
 		s.must("patch", "customrun/pinned-gate", "--subresource=status", "--type=merge",
 			"-p", `{"status":{"conditions":[{"type":"Succeeded","status":"True"}]}}`)
-		s.create(tested("retest"))
+		s.create(strings.Replace(tested("retest"), "annotations: {", "annotations: {millrace.dev/rerun-of: tested, ", 1))
 		s.create(cached("restores"))
 		s.completes("pipelinerun/pinned", "", "Succeeded")
 		s.wantOut("pinned-one", "one pinned")

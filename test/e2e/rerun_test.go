@@ -67,7 +67,8 @@ func runOnPVC(name, annotations, binding, tasks, finally string) string {
 func TestRetestHasTheVerdictOfAFullRun(t *testing.T) {
 	t.Parallel()
 	const (
-		key         = "millrace.dev/reuse-key: ci-4b825dc642cb6eb9a060e54bf8d69288fbee4904"
+		reusable    = "millrace.dev/reusable-tasks: clone, "
+		key         = reusable + "millrace.dev/reuse-key: ci-4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 		notReused   = `reused nothing: cannot continue PipelineRun "first": `
 		firstFails  = "test $(context.taskRun.name) != first-test"
 		changedCode = `"/workspace/w/code" in the workspace "w" changed while task `
@@ -84,8 +85,9 @@ func TestRetestHasTheVerdictOfAFullRun(t *testing.T) {
 			tasks: clone + test("if grep -q badly code; then exit 1; fi"), finally: fileTask("clean", "", ": >code"),
 		},
 		{
-			name: "the key names a branch", annotations: "millrace.dev/reuse-key: ci-main", reason: "Failed", message: "use the full hash of the commit",
-			tasks: fileTask("clone", "", "echo $(context.taskRun.name) >code") + test("grep first code; "+firstFails),
+			name: "the key names a branch", annotations: reusable + "millrace.dev/reuse-key: ci-main", reason: "Failed",
+			message: "use the full hash of the commit",
+			tasks:   fileTask("clone", "", "echo $(context.taskRun.name) >code") + test("grep first code; "+firstFails),
 		},
 		{
 			name: "a flaky test writes nothing", annotations: key + `, millrace.dev/prestart: shared-files`, reason: "Succeeded",

@@ -37,7 +37,7 @@ func TestEachEventGivesTheRightColourAndCache(t *testing.T) {
 			caches := fmt.Sprintf(`millrace.dev/cache: c=/cache, millrace.dev/cache-repository: "%s/caches"`,
 				serve(t, registry.New(registry.Logger(log.New(io.Discard, "", 0)))))
 			files := map[string]string{".tekton/ci.yaml": strings.Replace(
-				pipelineRun(reuse+caches, task("build", withSource), task("test", "runAfter: [build]")),
+				pipelineRun(reusing("build")+caches, task("build", withSource), task("test", "runAfter: [build]")),
 				matchByAnnotations, match.own, 1) + "    finally: [" + task("final", "") + "]"}
 			if match.otherFile != "" {
 				files[".tekton/other.yaml"] = strings.NewReplacer(matchByAnnotations, match.otherFile, "name: ci", "name: other").

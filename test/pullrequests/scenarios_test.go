@@ -18,7 +18,6 @@ import (
 
 // Annotations for [pipelineRun].
 const (
-	reuse     = `millrace.dev/reuse-key: "{{ revision }}", `
 	supersede = `millrace.dev/concurrency-group: "ci-{{ source_branch }}", millrace.dev/concurrency-policy: cancel-in-progress, `
 	failFast  = `millrace.dev/fail-fast: "true", `
 	keepOne   = pac + `max-keep-runs: "1", `
@@ -266,7 +265,7 @@ func TestRerunKeepsTheSecretAndLeavesTheCheck(t *testing.T) {
 func TestRetestReusesTasksOfTheSameCommit(t *testing.T) {
 	for _, storage := range []string{"PVC", "registry"} {
 		t.Run(storage, func(t *testing.T) {
-			p, annotations := scenario(t), reuse+keepOne
+			p, annotations := scenario(t), reusing("a, b, c, d")+keepOne
 			if storage == "registry" {
 				annotations += fmt.Sprintf(`millrace.dev/workspace-repository: "%s/files"`, serve(t, registry.New(registry.Logger(log.New(io.Discard, "", 0)))))
 			}
@@ -299,7 +298,7 @@ func TestForkNeedsOkToTestAndSharesNoWork(t *testing.T) {
 	p := scenario(t)
 	stranger := login(t, "stranger", "all")
 	p.script("b", "exit 1")
-	commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": pipelineRun(reuse, task("a", ""), task("b", "runAfter: [a]"))})
+	commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": pipelineRun(reusing("a"), task("a", ""), task("b", "runAfter: [a]"))})
 	p.owner.call("PATCH", p.api, object{"private": false}, nil)
 	stranger.call("POST", p.api+"/forks", object{}, nil)
 	p.propose(stranger)

@@ -98,7 +98,7 @@ func playStarter(t *testing.T, language, cache string, image v1.Image, files map
 	p.script("test", "")
 	p.comment("/retest")
 	retest := expect("retest", fixed, red+" "+green, fromMain)
-	p.expectField("pipelineruns/"+retest.Name, "{.status.childReferences[*].pipelineTaskName}", "test")
+	p.expectField("pipelineruns/"+retest.Name, "{.status.childReferences[*].pipelineTaskName}", "fetch-source test")
 
 	p.owner.call("POST", fmt.Sprintf("%s/pulls/%d/merge", p.api, p.pull), object{"do": "merge"}, nil)
 	var main struct{ Commit struct{ ID string } }

@@ -10,13 +10,18 @@ import (
 	"millrace/test/util/require"
 )
 
+// reusing returns the annotations with which /retest reuses these tasks.
+func reusing(tasks string) string {
+	return `millrace.dev/reuse-key: "{{ revision }}", millrace.dev/reusable-tasks: "` + tasks + `", `
+}
+
 // brokenCommit opens a pull request whose task a writes a file, and whose task b fails as long as that file exists.
 // more is appended to the pipelineSpec.
 func (p *project) brokenCommit(more string) (commit string) {
 	p.t.Helper()
 	p.script("a", "touch /workspace/source/bug")
 	p.script("b", "test ! -e /workspace/source/bug")
-	commit = p.open(pipelineRun(reuse, task("a", withSource), task("b", withSource+"runAfter: [a]")) + more)
+	commit = p.open(pipelineRun(reusing("a"), task("a", withSource), task("b", withSource+"runAfter: [a]")) + more)
 	p.expectCheck(commit, "pending failure")
 	return commit
 }
@@ -42,7 +47,7 @@ func TestRetestAfterAFormatterCorrectedAFile(t *testing.T) {
 	p := scenario(t)
 	p.script("a", "echo unformatted >/workspace/source/code")
 	p.script("b", "grep -x formatted /workspace/source/code || { echo formatted >/workspace/source/code; exit 1; }")
-	commit := p.open(pipelineRun(reuse, task("a", withSource), task("b", withSource+"runAfter: [a]")))
+	commit := p.open(pipelineRun(reusing("a"), task("a", withSource), task("b", withSource+"runAfter: [a]")))
 	p.expectCheck(commit, "pending failure")
 	p.expectFullRetest(commit, "/retest", `"/workspace/source/code" in the workspace "source" changed while task "b" ran`, "a", "b")
 }

@@ -73,6 +73,11 @@ func (m manifest) with(annotation, value string) manifest {
 	return m.annotated(map[string]string{annotation: value})
 }
 
+// reusing gives a PipelineRun a reuse key, and declares its reusable tasks.
+func (m manifest) reusing(key string, tasks ...string) manifest {
+	return m.with(crds.AnnotationReuseKey, key).with(crds.AnnotationReusableTasks, strings.Join(tasks, ", "))
+}
+
 // spec returns the embedded Pipeline.
 func (m manifest) spec() *crds.PipelineSpec { return m.pipeline.PipelineSpec }
 

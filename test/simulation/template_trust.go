@@ -173,7 +173,7 @@ func fetching(commit string, then ...string) taskBuilder {
 
 func (s setup) pipelineRun(b *build) manifest {
 	const revision = "$(params.revision)"
-	m := pipelineRun().with(crds.AnnotationReuseKey, revision).expecting(Expect{Work: time.Minute, Runs: once(fetchTask, testTask, "last")})
+	m := pipelineRun().reusing(revision, fetchTask).expecting(Expect{Work: time.Minute, Runs: once(fetchTask, testTask, "last")})
 	m.pipeline.Params, m.spec().Params = params("revision", b.revision()), crds.ParamSpecs{{Name: "revision", Type: crds.ParamTypeString}}
 	if s.registry {
 		m = m.with(crds.AnnotationWorkspaceRepository, "registry.example/workspaces")

@@ -24,7 +24,7 @@ const retestsDuration = 8 * time.Minute
 func (w *World) retests(at, after time.Duration, ns, name string) {
 	m := pipelineRun(pipelineTask("top", "result=r=t"), pipelineTask("last", "sleep=2s", "exit=3").after("top")).
 		withFinally(pipelineTask("clean", "result=r=$(params.p)").withParam("$(tasks.top.results.r)")).
-		withResult("told", "$(finally.clean.results.r)").withSharedVolume().with(crds.AnnotationReuseKey, hashOf(name)).with(pac.SourceURL, "team").
+		withResult("told", "$(finally.clean.results.r)").withSharedVolume().reusing(hashOf(name), "top").with(pac.SourceURL, "team").
 		expecting(Expect{Reason: "Failed", Work: 2 * time.Minute, Runs: once("top", "last", "clean"), Results: "told=t"})
 	retest, third := m, m
 	retest.expect.Partial = true // either retest may be the one that reuses

@@ -85,6 +85,8 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		if known := []string{crds.ConcurrencyQueue, crds.ConcurrencyCancel}; !slices.Contains(known, value) {
 			addUnsupportedValue(r, fldPath, value, known)
 		}
+	case crds.AnnotationConcurrencyOrder:
+		r.validateConcurrencyOrder(kind, value, fldPath)
 	case crds.AnnotationRerunOf:
 		if kind != crds.KindPipelineRun {
 			r.addForbiddenf(fldPath, "only a PipelineRun can be a rerun; remove the annotation")
@@ -93,6 +95,10 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 		}
 	case crds.AnnotationReuseKey:
 		r.validateReuseKey(kind, value, fldPath)
+	case crds.AnnotationReusableTasks:
+		if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
+			r.addForbiddenf(fldPath, "the annotation names tasks of a pipeline; move it to the Pipeline or PipelineRun")
+		}
 	case crds.AnnotationWorkspaceRepository:
 		if value != crds.NoWorkspaceRepository && !IsRepository(value) {
 			r.addInvalidf(fldPath, value, "use REGISTRY/PATH without a scheme or tag, in lower case and without spaces, or %q; the only variable is %s",
@@ -117,6 +123,14 @@ func (r *validationReport) validateAnnotation(kind, name, value string, fldPath 
 	}
 }
 
+func (r *validationReport) validateConcurrencyOrder(kind, value string, fldPath *field.Path) {
+	if kind == crds.KindPipeline || kind == crds.KindTask {
+		r.addForbiddenf(fldPath, "the annotation describes the event behind one run; move it to the PipelineRun or TaskRun")
+	} else if _, err := strconv.ParseUint(value, 10, 64); err != nil && value != "" {
+		r.addInvalidf(fldPath, value, "use a whole number, such as the time of the push in seconds since 1970")
+	}
+}
+
 func (r *validationReport) validateFailureReport(name, value string, fldPath *field.Path) {
 	known := []string{"true", "false"}
 	if name == crds.AnnotationStepFailureReason {
@@ -124,14 +138,6 @@ func (r *validationReport) validateFailureReport(name, value string, fldPath *fi
 	}
 	if !slices.Contains(known, value) {
 		r.rejectIfNewf(fldPath, "the value %.40q has no effect: use %q or %q", value, known[0], known[1])
-	}
-}
-
-func (r *validationReport) validateReuseKey(kind, value string, fldPath *field.Path) {
-	if kind != crds.KindPipeline && kind != crds.KindPipelineRun {
-		r.warnf(fldPath, "has no effect on a task: move it to the PipelineRun")
-	} else if value == "true" || value == "false" {
-		r.rejectIfNewf(fldPath, "the value is a key, not a switch: use the commit, such as $(params.revision), or remove the annotation")
 	}
 }
 

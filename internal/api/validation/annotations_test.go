@@ -20,9 +20,10 @@ func TestInvalidAnnotationErrorsNameTheAnnotation(t *testing.T) {
 		"concurrency-policy=cancel": everywhere,
 		"rerun-of=a":                everywhere - 1, "rerun-of=other/a": everywhere,
 		"prestart=true": everywhere - 2, "prestart=false": everywhere - 2, "prestart=True": everywhere, "prestart=": everywhere,
+		"reusable-tasks=a": everywhere - 2, "concurrency-order=1700000000": 3, "concurrency-order=": 3, "concurrency-order=today": everywhere,
 		"other=": everywhere, "mask-secret=true": everywhere, "keep-failed-log=yes": everywhere, "step-failure-reason=failed": everywhere,
 		"cache=npm=~/.npm": everywhere, "cache-repository=https://example.com/a": everywhere,
-		"cache-branch=$(params.branch)": 2, "reuse-key=true": 2, // in the other places, these have no effect with any value
+		"cache-branch=$(params.branch)": 2, "reuse-key=true": 1, // in the other places, these have no effect with any value
 	} {
 		name, value, _ := strings.Cut("millrace.dev/"+annotation, "=")
 		meta := crds.PipelineTaskMetadata{Annotations: map[string]string{name: value}}

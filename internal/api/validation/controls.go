@@ -43,17 +43,24 @@ func (r *validationReport) validateControl(kind, name, value string, fldPath *fi
 	}
 }
 
-// MatrixLimits checks that each task named by the matrix-max-parallel annotation is a matrix task
-// of the pipeline. [Annotations] checks the syntax.
-func MatrixLimits(annotations map[string]string, spec *crds.PipelineSpec) field.ErrorList {
+// TaskNames checks the names of tasks in the annotations of a Pipeline or PipelineRun. [Annotations] checks the syntax.
+func TaskNames(annotations map[string]string, spec *crds.PipelineSpec) field.ErrorList {
 	r := &validationReport{}
-	r.validateMatrixLimits(annotations, spec)
+	r.validateTaskNames(annotations, spec)
 	return r.errs
 }
 
+func (r *validationReport) validateTaskNames(annotations map[string]string, spec *crds.PipelineSpec) {
+	if !r.IgnoreInvalidAnnotations {
+		r.validateMatrixLimits(annotations, spec)
+		r.validateReusableTasks(annotations, spec)
+	}
+}
+
+// validateMatrixLimits checks that each task named by the matrix-max-parallel annotation is a matrix task of the pipeline.
 func (r *validationReport) validateMatrixLimits(annotations map[string]string, spec *crds.PipelineSpec) {
 	value, ok := annotations[crds.AnnotationMatrixMaxParallel]
-	if !ok || r.IgnoreInvalidAnnotations {
+	if !ok {
 		return
 	}
 	limits, _ := crds.ParseMatrixMaxParallel(value) // validateControl reports the error

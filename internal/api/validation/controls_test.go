@@ -58,7 +58,7 @@ finally: [{name: last, taskRef: {name: t}, matrix: {include: [{name: i, params: 
 		}
 		ofPipeline, _ := validation.Pipeline(pipeline, validation.Options{})
 		ofRun, _ := validation.PipelineRun(run, validation.Options{})
-		for _, errs := range []any{ofPipeline, ofRun, validation.MatrixLimits(annotations, &spec)} {
+		for _, errs := range []any{ofPipeline, ofRun, validation.TaskNames(annotations, &spec)} {
 			if got := fmt.Sprint(errs); got != want {
 				t.Errorf("%s: got %s, want %s", value, got, want)
 			}

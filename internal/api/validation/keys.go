@@ -21,8 +21,8 @@ const (
 
 // knownAnnotations returns the annotations that users set.
 func knownAnnotations() []string {
-	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit,
-		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationPrestart,
+	return append(controls(), crds.AnnotationConcurrencyGroup, crds.AnnotationConcurrencyLimit, crds.AnnotationConcurrencyOrder,
+		crds.AnnotationConcurrencyPolicy, crds.AnnotationRerunOf, crds.AnnotationReuseKey, crds.AnnotationReusableTasks, crds.AnnotationPrestart,
 		crds.AnnotationCache, crds.AnnotationCacheBranch, crds.AnnotationCacheProject, crds.AnnotationCacheRepository,
 		crds.AnnotationWorkspaceRepository, crds.AnnotationWorkspaceExclude, crds.AnnotationReserveLargestStep, crds.AnnotationMaskSecrets,
 		crds.AnnotationKeepFailedLog, crds.AnnotationStepFailureReason, crds.AnnotationWorkspaceIdentical)

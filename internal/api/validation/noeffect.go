@@ -100,6 +100,7 @@ func (r *validationReport) warnUnusedOnPipeline(run *crds.PipelineRun, spec *crd
 		r.warnAboutCacheTasks(run.Annotations, spec)
 	}
 	r.warnPipelineWithoutRetries(run.Annotations, spec)
+	r.warnIfNothingIsReusable(run.Annotations)
 	if _, ok := run.Annotations[crds.AnnotationMatrixMaxParallel]; ok && !hasTask(spec, func(t crds.PipelineTask) bool { return t.Matrix != nil }) {
 		r.warnf(annotationPath(nil, crds.AnnotationMatrixMaxParallel),
 			"has no effect, because no task has a matrix: remove it, or use %s to limit tasks", crds.AnnotationMaxParallel)

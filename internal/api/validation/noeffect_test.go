@@ -14,7 +14,8 @@ import (
 func TestNoEffectNamesEachUnusedSettingOfAPipelineRun(t *testing.T) {
 	for _, c := range []struct{ annotations, task, want string }{
 		{"", "", ""},
-		{"retry-on: StepOOM, retry-backoff: 1s, reuse-key: a", "retries: 1", ""},
+		{"retry-on: StepOOM, retry-backoff: 1s, reuse-key: a, reusable-tasks: a", "retries: 1", ""},
+		{"reuse-key: a", "", "without reusable tasks"},
 		{`concurrency-group: g, concurrency-limit: "2", matrix-max-parallel: "2"`, "matrix: {params: [{name: p, value: [x]}]}", ""},
 		{"retry-backoff: 1s", "", "without retries"},
 		{`retry-memory: 8Gi, retry-on: "3"`, "retries: 1", "no effect on an OOMKilled step"},

@@ -16,7 +16,7 @@ func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
 	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
 	r.warnAboutArtifactStorage(pipeline.Annotations)
 	r.warnAboutCacheTasks(pipeline.Annotations, &pipeline.Spec)
-	r.validateMatrixLimits(pipeline.Annotations, &pipeline.Spec)
+	r.validateTaskNames(pipeline.Annotations, &pipeline.Spec)
 	r.warnPipelineWithoutRetries(pipeline.Annotations, &pipeline.Spec)
 	fldPath := field.NewPath("spec")
 	r.validatePipelineSpec(&pipeline.Spec, fldPath)

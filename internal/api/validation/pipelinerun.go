@@ -42,7 +42,8 @@ func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
 	r.warnAboutArtifactStorage(run.Annotations)
 	if spec.PipelineSpec != nil {
 		r.warnAboutCacheTasks(run.Annotations, spec.PipelineSpec)
-		r.validateMatrixLimits(run.Annotations, spec.PipelineSpec)
+		r.validateTaskNames(run.Annotations, spec.PipelineSpec)
+		r.warnIfNothingIsReusable(run.Annotations)
 		if len(run.OwnerReferences) == 0 { // a nested run inherits its parent's annotation
 			r.warnPipelineWithoutRetries(run.Annotations, spec.PipelineSpec)
 		}

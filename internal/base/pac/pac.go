@@ -26,6 +26,9 @@ const (
 	Prefix = "pipelinesascode.tekton.dev/"
 )
 
+// Incoming is the EventType of a run that an incoming webhook has started. That is how PAC's runs are scheduled.
+const Incoming = "incoming"
+
 // ProgressKeys returns the labels and annotations that PAC writes after it has created the run, while the run's first tasks start.
 func ProgressKeys() []string {
 	return []string{

@@ -148,7 +148,7 @@ func (r referenceChecker) checkPipelineRun(run *crds.PipelineRun, at *field.Path
 				pipeline.title, spec.PipelineTaskName)
 		}
 	}
-	pipeline.checkMatrixLimits(run.Annotations)
+	pipeline.checkTaskNames(run.Annotations)
 	if definition, ok := pipeline.definition.Typed.(*crds.Pipeline); ok && !pipeline.guessed {
 		checkTaskIndexes(r.referrer, &definition.Spec, run.Spec.Params, at.Child("pipelineRef"))
 	}

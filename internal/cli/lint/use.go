@@ -138,10 +138,10 @@ func (u *use) checkWorkspaceBinding(name string, optionalInPipeline bool, at *fi
 	}
 }
 
-// checkMatrixLimits checks the task names in a PipelineRun's annotation against its Pipeline.
-func (u *use) checkMatrixLimits(annotations map[string]string) {
+// checkTaskNames checks the task names in a PipelineRun's annotations against its Pipeline.
+func (u *use) checkTaskNames(annotations map[string]string) {
 	pipeline, _ := u.definition.Typed.(*crds.Pipeline)
-	for _, err := range validation.MatrixLimits(annotations, &pipeline.Spec) {
-		u.errorf(ruleAnnotation, annotationPath(crds.AnnotationMatrixMaxParallel), "%s", err.ErrorBody())
+	for _, err := range validation.TaskNames(annotations, &pipeline.Spec) {
+		u.errorf(ruleAnnotation, field.NewPath(err.Field), "%s", err.ErrorBody())
 	}
 }

@@ -69,6 +69,7 @@ func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arg
 	}
 	run.Spec.TaskRunSpecs = slices.DeleteFunc(run.Spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) bool { return args.omits(s.PipelineTaskName) })
 	crds.DropMatrixLimits(run.Annotations, args.omits)
+	crds.DropReuse(run.Annotations) // the declaration may name an omitted task
 	return nil
 }
 

@@ -54,13 +54,17 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 	if pac.Created(source) {
 		p.warnf("Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
 	}
-	const usesCurrent = "the new run uses the current version"
+	current, changed := p.readPipeline(ctx, client, source)
 	if !onlyFailed {
+		if changed != "" {
+			p.warnf("%s; the new run uses the current version", changed)
+		}
 		p.Err = checkUploadUnchanged(ctx, client, source)
-		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, client, source, usesCurrent), "nothing is reused without --failed")
+		p.markAllTasksToRun(source, current, "nothing is reused without --failed")
 		return p
 	}
 	plan, verdict, err := p.decide(ctx, client, source)
+	verdict.Obstacle = cmp.Or(changed, verdict.Obstacle)
 	switch {
 	case errors.As(err, new(rerunplan.UploadError)):
 		p.Err = refusal(source, err)
@@ -72,14 +76,13 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 		p.Err = fmt.Errorf("cannot determine which tasks the rerun would reuse: %w", err)
 	case verdict.Obstacle != "":
 		p.warnf("every task runs again: %s", verdict.Obstacle)
-		p.markAllTasksToRun(source, p.warnIfPipelineChanged(ctx, client, source, usesCurrent), "nothing can be reused")
+		p.markAllTasksToRun(source, current, "nothing can be reused")
 		p.warnIfAlreadyRerun(ctx, client, source)
 		return p
 	default:
 		p.Steps = plan.Steps
 	}
 	p.expectsReuse = true
-	p.warnIfPipelineChanged(ctx, client, source, "the rerun uses the version that "+source.Name+" ran. Omit --failed to run the current version")
 	p.warnIfAlreadyRerun(ctx, client, source)
 	return p
 }
@@ -166,7 +169,7 @@ func (p *Preview) Confirm(ctx context.Context, client *cluster.Client, key types
 		if why := run.Status.Annotations[crds.StatusNotReused]; why != "" {
 			warnings = []string{"every task runs again: " + why}
 		}
-		return warnings != nil || rerunplan.IsRerun(run) || run.Succeeded().Reason != "", nil
+		return warnings != nil || run.Succeeded().Reason != "", nil
 	})
 	return warnings
 }
@@ -224,34 +227,35 @@ func (p *Preview) markAllTasksToRun(source *crds.PipelineRun, current *crds.Pipe
 	}
 }
 
-// warnIfPipelineChanged returns the Pipeline that source refers to, or nil if it is unavailable.
-func (p *Preview) warnIfPipelineChanged(ctx context.Context, client *cluster.Client, source *crds.PipelineRun, warningSuffix string) *crds.Pipeline {
+// readPipeline returns the Pipeline that source refers to, or nil if it is unavailable. If it has been edited, changed says so.
+func (p *Preview) readPipeline(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) (_ *crds.Pipeline, changed string) {
+	const ifChanged = "if it has, every task runs with the current version"
 	ref := source.Spec.PipelineRef
 	if ref == nil {
-		return nil
+		return nil, ""
 	}
 	key := types.NamespacedName{Namespace: source.Namespace, Name: ref.Name}
 	if ref.Resolver != "" {
 		var err error
 		key, err = resolution.Cluster(ref.ResolverRef, crds.KindPipeline, "")
 		if ref.Resolver != crds.ResolverCluster || err != nil || hasVariables(key.String()) {
-			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, warningSuffix)
-			return nil
+			p.warnf("cannot check whether the Pipeline from resolver %q has changed; %s", ref.Resolver, ifChanged)
+			return nil, ""
 		}
 	}
 	pipeline, err := call.Get[crds.Pipeline](ctx, client.Object(crds.KindPipeline, key.Namespace, key.Name), crds.KindPipeline)
 	switch {
 	case apierrors.IsNotFound(err):
-		p.warnf("Pipeline %q has been deleted; pass --failed, which uses the spec stored in the earlier run", key.Name)
-		return nil
+		p.warnf("Pipeline %q has been deleted, so the new run fails; create the Pipeline again", key.Name)
+		return nil, ""
 	case err != nil:
-		p.warnf("cannot check whether Pipeline %q has changed: %v", key.Name, err)
-		return nil
+		p.warnf("cannot check whether Pipeline %q has changed: %v; %s", key.Name, err, ifChanged)
+		return nil, ""
+	case source.Status.PipelineSpec != nil && pipelineChangedSinceRun(pipeline, source):
+		return pipeline, fmt.Sprintf("Pipeline %q has changed since %s ran", key.Name, source.Name)
+	default:
+		return pipeline, ""
 	}
-	if source.Status.PipelineSpec != nil && pipelineChangedSinceRun(pipeline, source) {
-		p.warnf("Pipeline %q has changed since %s ran; %s", key.Name, source.Name, warningSuffix)
-	}
-	return pipeline
 }
 
 func pipelineChangedSinceRun(pipeline *crds.Pipeline, source *crds.PipelineRun) bool {

@@ -65,9 +65,7 @@ func copyForRerun(source *crds.PipelineRun, onlyFailed bool) *crds.PipelineRun {
 	base := rerunSuffix.ReplaceAllString(source.Name, "")
 	run.GenerateName = strings.TrimRight(base[:min(len(base), 55)], ".-") + "-r-" // at most 63 characters with the random suffix
 	run.Labels, run.Annotations = rerunplan.CopyMetadata(source)
-	if run.Annotations[crds.AnnotationReuseKey] != "" {
-		run.Annotations[crds.AnnotationReuseKey] = "" // only --failed decides what is reused; the empty value overrides the Pipeline's
-	}
+	crds.DropReuse(run.Annotations) // only --failed decides what is reused
 	origin.Of(source, source.Status.Annotations).LimitCopy(&run.ObjectMeta)
 	if len(validation.NewPipelineRun(run, nil)) > 0 { // admission lets a copy keep the metadata that an earlier release accepted
 		metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationCopied, "true")

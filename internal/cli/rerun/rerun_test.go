@@ -72,7 +72,15 @@ spec:
 	require.Equal(t, patched, []string{"pac-gitauth-abcdef", "token", "mounted"})
 	require.Equal(t, NewPreview(t.Context(), api, source, false).Warnings[0],
 		"Pipelines-as-Code does not report this rerun, so the commit's check stays as it is; to update the check, comment /retest instead")
-	require.Equal(t, copyForRerun(source, false).Annotations, map[string]string{crds.AnnotationReuseKey: "", crds.AnnotationCacheBranch: ""})
+	require.Equal(t, copyForRerun(source, false).Annotations, map[string]string{crds.AnnotationCacheBranch: ""})
+}
+
+func TestRerunCopyIsMarkedIfItCouldCancelANewerRun(t *testing.T) {
+	source := &crds.PipelineRun{Spec: crds.PipelineRunSpec{PipelineRef: &crds.PipelineRef{Name: "ci"}}}
+	source.Name, source.Annotations = "old", map[string]string{
+		crds.AnnotationConcurrencyGroup: "main", crds.AnnotationConcurrencyPolicy: crds.ConcurrencyCancel,
+	}
+	require.Equal(t, copyForRerun(source, false).Annotations[crds.AnnotationCopied], "true")
 }
 
 func TestRunWithAnUnknownFieldIsNotCopied(t *testing.T) {

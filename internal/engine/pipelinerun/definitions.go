@@ -52,7 +52,7 @@ func (p *Pass) LoadPipeline(ctx context.Context) (err error) {
 		_, _, err = resolution.Load(ctx, s, crds.KindPipeline, resolution.Reference[crds.Pipeline]{Embedded: embedded}, p.GetPipeline)
 		run.Spec.PipelineSpec = &embedded.Spec
 	case ref == nil, (ref.Name == "") == (ref.Resolver == ""):
-	case ref.Name != "" || p.ShouldResolvePipeline():
+	case ref.Name != "" || p.shouldResolvePipeline():
 		from := resolution.Reference[crds.Pipeline]{Name: ref.Name, Remote: ref.ResolverRef, PinnedBy: p.storedPipelineOwnerUID()}
 		from.Supplied = resolution.Supplied(run.Spec.Params, run.Spec.Workspaces)
 		p.Pipeline, p.Lookup, err = resolution.Load(ctx, s, crds.KindPipeline, from, p.GetPipeline)
@@ -60,8 +60,8 @@ func (p *Pass) LoadPipeline(ctx context.Context) (err error) {
 	return err
 }
 
-// ShouldResolvePipeline reports whether the run needs its remote Pipeline yet.
-func (p *Pass) ShouldResolvePipeline() bool {
+// shouldResolvePipeline reports whether the run needs its remote Pipeline yet.
+func (p *Pass) shouldResolvePipeline() bool {
 	return p.Run.HasStarted() || !p.Run.IsCancelled() && (!p.Run.IsPending() || p.ResolveWhilePending)
 }
 

@@ -82,11 +82,11 @@ func (c *pinCluster) store(run *apiserver.Object, text string) (bool, error) {
 func (c *pinCluster) read(run *apiserver.Object) string {
 	s := resolution.Scope{SharedPins: c.pins, Run: &metav1.ObjectMeta{Namespace: run.GetNamespace()}}
 	s.GetRequest = c.api.GetRequest
-	doc, ok, err := s.ReadPin(c.Context(), run.GetUID(), crds.KindTask, crds.ResolverRef{})
-	if require.NoError(c, err); !ok {
+	raw, out, err := s.ReadPin(c.Context(), run.GetUID(), crds.KindTask, crds.ResolverRef{})
+	if require.NoError(c, err); !out.Pinned || out.Err != nil {
 		return ""
 	}
-	return doc.Source.URI + string(doc.Raw)
+	return out.Source.URI + string(raw)
 }
 
 func (c *pinCluster) delete(resource string, key types.NamespacedName) {

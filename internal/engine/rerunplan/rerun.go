@@ -1,6 +1,6 @@
 // Package rerunplan decides which tasks of a completed PipelineRun, the source run, a later run reuses. [Decide] selects the
-// tasks, and [Verify] checks that reusing them cannot change the verdict. Reruns, runs with a reuse key and
-// `millrace rerun` all use both, so they agree. Package features/rerun applies the decision.
+// tasks, and [Verify] checks that their files and inputs are unchanged. Reruns, retests and `millrace rerun` all use both, so they
+// agree. Package features/rerun applies the decision.
 package rerunplan
 
 import (
@@ -60,6 +60,8 @@ type task struct {
 	taskHistory
 	dependents                             []*task // the tasks that depend directly on this task
 	downstreamStarted, downstreamSucceeded bool
+	undeclared                             bool // the new run is a retest, and crds.AnnotationReusableTasks does not name the task
+	inRetest                               bool
 	followed                               bool // a later task may run in the rerun
 	inputChanged                           bool // an input changed, so the earlier results of this task and its dependents cannot be reused
 }
@@ -70,8 +72,18 @@ func (t *task) setActionf(action Action, format string, args ...any) {
 	t.Step = Step{t.Name, action, fmt.Sprintf(format, args...)}
 }
 
-// Decide plans a rerun of source. The error is an UnavailableError, or comes from get.
+// Decide plans a rerun of source, in which the user asks to continue that run. The error is an UnavailableError, or comes from get.
 func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
+	return decide(source, get, func(*task) {})
+}
+
+// DecideRetest is like [Decide], for a run that must have the verdict of a full run. It reuses only successes of the reusable
+// tasks, and none that follows a task that runs: that task may change what its dependents find outside the cluster.
+func DecideRetest(source *crds.PipelineRun, get Getter, reusable []string) (Plan, error) {
+	return decide(source, get, func(t *task) { t.inRetest, t.undeclared, t.followed = true, !slices.Contains(reusable, t.Name), true })
+}
+
+func decide(source *crds.PipelineRun, get Getter, prepare func(*task)) (Plan, error) {
 	if err := Check(source); err != nil {
 		return Plan{}, err
 	}
@@ -85,6 +97,7 @@ func Decide(source *crds.PipelineRun, get Getter) (Plan, error) {
 	}
 	for _, i := range slices.Backward(g.Order) {
 		t := tasks[i]
+		prepare(t)
 		t.followed = t.followed || len(tasks) > len(g.Order) // finally always runs
 		for _, need := range t.Needs {
 			n := tasks[need]
@@ -119,6 +132,9 @@ func (t *task) decideAction(tasks []*task) []Child {
 	case !t.started():
 		t.decideUnstartedTask(tasks, changedInput)
 		return nil
+	case t.undeclared && len(t.succeededChildren) > 0:
+		t.setActionf(Repeat, "it is not in %s", crds.AnnotationReusableTasks)
+		return nil
 	case changedInput != "" && len(t.succeededChildren) > 0:
 		t.inputChanged = true
 		t.setActionf(Repeat, "it succeeded, but %s", changedInput)
@@ -134,7 +150,7 @@ func (t *task) decideAction(tasks []*task) []Child {
 		t.setActionf(Reuse, "it succeeded in PipelineRun %s", t.succeededChildren[len(t.succeededChildren)-1].PipelineRun)
 		return t.succeededChildren
 	case changedInput == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "" &&
-		!slices.ContainsFunc(t.failedChildren, lostFiles):
+		!slices.ContainsFunc(t.failedChildren, lostFiles) && !t.inRetest:
 		t.setActionf(Reuse, "its failure was ignored, and a task that follows it succeeded")
 		return slices.Concat(t.succeededChildren, t.failedChildren)
 	}
@@ -155,7 +171,7 @@ func (t *task) succeededCombinations() []Child {
 }
 
 // describeChangedInput explains which of the task's inputs will change in the rerun, or returns "".
-// A dependency that failed with onError: continue and runs again affects only users of its results.
+// In a rerun, a dependency that failed with onError: continue and runs again affects only users of its results.
 func (t *task) describeChangedInput(tasks []*task) string {
 	for _, i := range t.Needs {
 		n := tasks[i]
@@ -163,7 +179,7 @@ func (t *task) describeChangedInput(tasks []*task) string {
 		switch {
 		case n.willRun() && (slices.ContainsFunc(t.Refs, uses) || slices.ContainsFunc(t.WhenRefs, uses)):
 			return fmt.Sprintf("it uses a result of %s, which runs again", n.Name)
-		case n.inputChanged:
+		case n.inputChanged, n.inRetest && n.willRun():
 			return fmt.Sprintf("it follows %s, which runs again", n.Name)
 		}
 	}

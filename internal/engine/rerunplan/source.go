@@ -2,11 +2,8 @@ package rerunplan
 
 import (
 	"encoding/json"
-	"maps"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
@@ -15,20 +12,21 @@ import (
 	"millrace/internal/engine/variables"
 )
 
-// A SourcePipeline is the substituted pipeline that a rerun copies from its source run.
-type SourcePipeline struct {
-	Pipeline  crds.Pipeline   `json:"pipeline"`
-	RefSource *crds.RefSource `json:"refSource,omitempty"`
+// sourcePipeline is the value of crds.StatusSourcePipeline.
+type sourcePipeline struct {
+	Pipeline crds.Pipeline `json:"pipeline"` // with the substituted spec that the source run executed
 }
 
-// Annotations returns the status annotations that store a rerun's plan and pipeline.
+// RanPipeline reports whether the source of a rerun executed this substituted pipeline. The rerun must not have started.
+// Only a reference can lead to another pipeline; see [DifferingField].
+func RanPipeline(rerun *crds.PipelineRun, spec *crds.PipelineSpec) bool {
+	var source sourcePipeline
+	return rerun.Spec.PipelineRef == nil || json.Unmarshal([]byte(rerun.Status.Annotations[crds.StatusSourcePipeline]), &source) == nil &&
+		collect.Same(source.Pipeline.Spec.WithoutDescriptions(), spec.WithoutDescriptions())
+}
+
+// Annotations returns the status annotations that store a rerun's plan.
 func Annotations(source *crds.PipelineRun, plan Plan) (map[string]string, error) {
-	stored := SourcePipeline{Pipeline: crds.Pipeline{Spec: *source.Status.PipelineSpec}}
-	stored.Pipeline.Name = source.Labels[crds.LabelPipeline]
-	stored.Pipeline.Labels, stored.Pipeline.Annotations = CopyMetadata(source)
-	if source.Status.Provenance != nil {
-		stored.RefSource = source.Status.Provenance.RefSource
-	}
 	name, uid := runinfo.Origin(source)
 	annotations := map[string]string{crds.StatusOrigin: name + "/" + string(uid)}
 	if registry, ok := source.Status.Annotations[crds.AnnotationWorkspaceInputs]; ok {
@@ -37,7 +35,10 @@ func Annotations(source *crds.PipelineRun, plan Plan) (map[string]string, error)
 	if ChainsWatches(source) {
 		annotations[crds.StatusSourceHadChains] = "true"
 	}
-	values := map[string]any{crds.StatusSourcePipeline: stored, crds.StatusReused: plan.Reused}
+	values := map[string]any{crds.StatusReused: plan.Reused}
+	if source.Spec.PipelineRef != nil {
+		values[crds.StatusSourcePipeline] = sourcePipeline{crds.Pipeline{Spec: *source.Status.PipelineSpec}}
+	}
 	if repeats := plan.Repeats(); len(repeats) > 0 {
 		values[crds.StatusRepeated] = repeats
 	}
@@ -49,30 +50,6 @@ func Annotations(source *crds.PipelineRun, plan Plan) (map[string]string, error)
 		annotations[annotation] = string(raw)
 	}
 	return annotations, nil
-}
-
-// Metadata returns the metadata that a rerun inherits from the original Pipeline, or from the
-// source run if that Pipeline is gone. Concurrency annotations always come from the source run.
-func (s SourcePipeline) Metadata(original *crds.Pipeline, embedded bool) metav1.ObjectMeta {
-	if original == nil && !embedded {
-		return s.Pipeline.ObjectMeta
-	}
-	meta := metav1.ObjectMeta{Name: s.Pipeline.Name}
-	if original != nil {
-		meta.Labels, meta.Annotations = original.Labels, original.Annotations
-	}
-	meta.Annotations = collect.Merged(meta.Annotations, nil)
-	maps.DeleteFunc(meta.Annotations, func(name, _ string) bool { return isConcurrencySetting(name) })
-	for name, value := range s.Pipeline.Annotations {
-		if isConcurrencySetting(name) {
-			meta.Annotations[name] = value
-		}
-	}
-	return meta
-}
-
-func isConcurrencySetting(annotation string) bool {
-	return strings.HasPrefix(annotation, crds.AnnotationConcurrencyPrefix)
 }
 
 // DifferingField returns the name of a spec field that a rerun has changed but must not, or "".

@@ -140,7 +140,7 @@ func loadFromResolver[T any](ctx context.Context, s *Scope, kind string, ref Ref
 }
 
 func getDocument[T any](ctx context.Context, s *Scope, kind string, ref Reference[T], find Finder[T]) ([]byte, Outcome, error) {
-	if data, out, err := s.readStoredCopy(ctx, ref.PinnedBy, kind, ref.Remote); out.Pinned || err != nil {
+	if data, out, err := s.ReadPin(ctx, ref.PinnedBy, kind, ref.Remote); out.Pinned || err != nil {
 		return data, out, err
 	}
 	switch resolver := ref.Remote.Resolver; {

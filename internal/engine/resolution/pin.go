@@ -64,14 +64,8 @@ func storedCopyStatus(content []byte, now metav1.Time) crds.ResolutionRequestSta
 	}
 }
 
-// ReadPin returns a PipelineRun's stored copy of the document for ref, and whether it exists.
-func (s *Scope) ReadPin(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) (Document, bool, error) {
-	data, out, err := s.readStoredCopy(ctx, run, kind, ref)
-	return Document{Namespace: s.Run.GetNamespace(), Kind: kind, Raw: data, Source: out.Source}, out.Pinned && out.Err == nil, err
-}
-
-// readStoredCopy reads a PipelineRun's copy of a document. Outcome.Pinned is false if none exists.
-func (s *Scope) readStoredCopy(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) ([]byte, Outcome, error) {
+// ReadPin reads a PipelineRun's copy of a document. Outcome.Pinned is false if none exists.
+func (s *Scope) ReadPin(ctx context.Context, run types.UID, kind string, ref crds.ResolverRef) ([]byte, Outcome, error) {
 	if run == "" {
 		return nil, Outcome{}, nil
 	}

@@ -25,7 +25,8 @@ func New(streams command.Streams) *cobra.Command {
 		Use:   "rerun RUN [flags]",
 		Short: "run a PipelineRun again",
 		Long: "millrace rerun creates a copy of a PipelineRun and prints its NAMESPACE/NAME. " +
-			"With --failed, the copy reuses the resolved Pipeline, the PVCs and the results of succeeded tasks. " +
+			"With --failed, the copy continues that run, with its PVCs and the results of its succeeded tasks. " +
+			"After an edit to the Pipeline, every task runs. " +
 			"It first lists on stderr what is reused and what runs, and why. It exits with 1 if the new run cannot start or, with -f, if it fails.\n\n" +
 			"RUN is NAME, NAMESPACE/NAME or pipelinerun/NAME. --last replaces it.",
 		Example: `  # Run the failed tasks of the latest run again, and follow the logs

@@ -2,29 +2,32 @@ package rerun
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
+	"millrace/internal/runwarning"
 )
 
 // A snapshot holds what a rerun copies from its source run. It is taken once, before the rerun
 // waits in a concurrency group.
 type snapshot struct {
-	Pending        []resolution.Outcome            // definitions that a resolver is still fetching; if there are any, no other field counts
-	Annotations    map[string]string               // status annotations to store in the rerun
-	Claims         []*metav1.PartialObjectMetadata // the PVCs from volumeClaimTemplates that the rerun takes over
-	StoredPipeline *resolution.Document            // the remote Pipeline, as the source run stored it in a ResolutionRequest
-	Failure        *failure.Failure                // why the source run cannot be reused
-	CopyOf         string                          // if set, another run gets the reuse, such as the rerun that the Dashboard copied
+	Pending     []resolution.Outcome            // definitions that a resolver is still fetching; if there are any, no other field counts
+	Annotations map[string]string               // status annotations to store in the rerun
+	Claims      []*metav1.PartialObjectMetadata // the PVCs from volumeClaimTemplates that the rerun takes over
+	Failure     *failure.Failure                // why the source run cannot be reused
+	CopyOf      string                          // if set, another run gets the reuse, such as the rerun that the Dashboard copied
 }
 
 // copySource makes the writes that precede a rerun's start.
@@ -49,6 +52,26 @@ func nameRequester(p *planner.Planner, s *snapshot) planner.Plan {
 	return planner.Plan{Why: "copies of the rerun must run every task", Actions: []planner.Action{patch}, Requeue: time.Millisecond}
 }
 
+// restartIfEdited turns a rerun into an ordinary run if its Pipeline is not the one that its source executed. It is called
+// whenever the rerun is about to start, so it also finds an edit that was made while the rerun was queued.
+func restartIfEdited(p *planner.Planner, s *scope.Scope, _ *crds.PipelineSpec) (planner.Plan, bool) {
+	if !rerunplan.IsRerun(p.Run) || rerunplan.RanPipeline(p.Run, s.Run.Status.PipelineSpec) {
+		return planner.Plan{}, false
+	}
+	status := p.Run.Status
+	status.Annotations = withObstacle(status.Annotations, p.Run.Annotations[crds.AnnotationRerunOf], "the Pipeline has changed")
+	maps.DeleteFunc(status.Annotations, func(name, _ string) bool { return storesDecision(name) })
+	plan := p.PatchStatus("the rerun's Pipeline has changed", status)
+	plan.Requeue = time.Millisecond
+	return plan, true
+}
+
+// withObstacle returns a copy of a rerun's status annotations that says why every task runs.
+func withObstacle(annotations map[string]string, source, obstacle string) map[string]string {
+	why := fmt.Sprintf("cannot continue PipelineRun %q: %s", source, obstacle)
+	return runwarning.Add(collect.Merged(annotations, map[string]string{crds.StatusNotReused: why}), notReused(why))
+}
+
 func prepareStatus(p *planner.Planner, started *crds.PipelineRun) *failure.Failure {
 	delete(started.Status.Annotations, crds.StatusSourcePipeline)
 	recordNestedPipeline(p, started)
@@ -60,10 +83,6 @@ func storeSnapshot(p *planner.Planner, s *snapshot) planner.Plan {
 		return p.FailEarly(s.Failure)
 	}
 	next := p.AddStatusAnnotations("the rerun copies its source", s.Annotations)
-	// If the API server rejected the ResolutionRequest that stores the Pipeline, the rerun resolves the Pipeline again.
-	if doc := s.StoredPipeline; doc != nil && len(p.Rejected) == 0 {
-		next.Actions = slices.Insert(next.Actions, 0, planner.StoreDefinition(p.Run, runinfo.PipelineRef(p.Run).ResolverRef, *doc, p.Now))
-	}
 	for _, claim := range s.Claims {
 		if !hasTakenOver(p.Run, claim) {
 			next.Actions = slices.Insert(next.Actions, 0, planner.Action(shareClaim{claim}))

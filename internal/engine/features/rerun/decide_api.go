@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,8 +32,11 @@ type decision struct {
 // A remoteVersioner returns the version of a definition from a resolver.
 type remoteVersioner func(kind string, ref crds.ResolverRef) (string, error)
 
+// A selector is rerunplan.Decide or rerunplan.DecideRetest.
+type selector func(source *crds.PipelineRun, get rerunplan.Getter) (rerunplan.Plan, error)
+
 // decide selects the tasks of source to reuse, and verifies them. problem says why source is unavailable.
-func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVersion remoteVersioner) (d decision, problem string, err error) {
+func (r loader) decide(ctx context.Context, source *crds.PipelineRun, selectTasks selector, remoteVersion remoteVersioner) (d decision, problem string, err error) {
 	facts := rerunplan.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
 	facts.Version = func(kind, name string) (string, error) {
 		if ref, ok := rerunplan.RemoteRef(name); ok {
@@ -40,7 +44,7 @@ func (r loader) decide(ctx context.Context, source *crds.PipelineRun, remoteVers
 		}
 		return readVersion(ctx, r.API.Core(), r.Run.Namespace, kind, name)
 	}
-	if d.plan, err = rerunplan.Decide(source, facts.Child); err == nil {
+	if d.plan, err = selectTasks(source, facts.Child); err == nil {
 		facts.Claims, err = r.findClaims(ctx, source)
 	}
 	if err == nil {
@@ -60,6 +64,14 @@ func (d decision) annotations(source *crds.PipelineRun) (map[string]string, erro
 		annotations[crds.StatusClaimOf+workspace] = claim.Name
 	}
 	return annotations, err
+}
+
+// storesDecision reports whether a status annotation is one that decision.annotations returns.
+func storesDecision(annotation string) bool {
+	return strings.HasPrefix(annotation, crds.StatusClaimOf) || slices.Contains([]string{
+		crds.StatusOrigin, crds.AnnotationWorkspaceInputs, crds.StatusSourceHadChains, crds.StatusSourcePipeline, crds.StatusReused,
+		crds.StatusRepeated, crds.StatusReads,
+	}, annotation)
 }
 
 // claims returns the PVCs to take over. The order is fixed, so that the first one decides between two simultaneous runs.

@@ -22,6 +22,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/origin"
 )
 
 // keyInput names the digest of the reuse key and of where the run's commit comes from.
@@ -48,6 +49,9 @@ func readInputs(ctx context.Context, p *pipelinerun.Pass, q *query) *runInputs {
 	for _, name := range []string{pac.Repository, pac.RunName, pac.SHA, pac.PullRequest, pac.SourceURL, pac.SourceBranch, pac.TargetBranch} {
 		in.add(keyInput, strings.TrimPrefix(q.Run.Annotations[name], "refs/heads/"))
 	}
+	if trigger := origin.Trigger(q.Run); trigger != "" { // a schedule's trigger may share its template with a webhook's
+		in.add(keyInput, trigger)
+	}
 	spec := q.Run.Spec
 	for _, param := range spec.Params {
 		in.add("param "+param.Name, param.Value)
@@ -64,7 +68,18 @@ func readInputs(ctx context.Context, p *pipelinerun.Pass, q *query) *runInputs {
 		}
 	}
 	in.add("the pipeline", []any{spec.PipelineRef, q.Pipeline})
-	for _, t := range slices.Concat(q.Run.Status.PipelineSpec.Tasks, q.Run.Status.PipelineSpec.Finally) {
+	in.add(crds.AnnotationReusableTasks, slices.Sorted(slices.Values(q.Reusable)))
+	if q.reusableTasksMayNameTheRun() {
+		in.problem = "a reusable task, a param or a workspace uses the run's name or UID, which a retest does not share"
+	}
+	for _, t := range q.Run.Status.PipelineSpec.Tasks {
+		if !slices.Contains(q.Reusable, t.Name) { // it runs with its current definition
+			continue
+		}
+		if names := runinfo.EntryChildNames(q.Run.Name, &t); len(names) > 0 { // a long name has a checksum of the run's name
+			sorted := slices.Sorted(slices.Values(names))
+			in.add("the order of the results of task "+t.Name, collect.Map(names, func(name string) int { return slices.Index(sorted, name) }))
+		}
 		name := "the definition of task " + t.Name
 		if remote := p.Definitions.Remote[t.Name]; remote.Spec != nil { // the version that the run will pin
 			in.add(name, remote.Spec)
@@ -74,6 +89,21 @@ func readInputs(ctx context.Context, p *pipelinerun.Pass, q *query) *runInputs {
 		}
 	}
 	return in
+}
+
+// reusableTasksMayNameTheRun reports whether a context variable with the run's name or UID can reach a reusable task.
+func (q query) reusableTasksMayNameTheRun() bool {
+	spec := q.Run.Spec
+	given := []any{spec.Params, spec.Workspaces, spec.TaskRunTemplate, spec.TaskRunSpecs, q.Pipeline.Params}
+	for _, t := range q.Pipeline.Tasks {
+		if slices.Contains(q.Reusable, t.Name) {
+			given = append(given, t)
+		}
+	}
+	raw, err := json.Marshal(given)
+	uses := func(variable string) bool { return strings.Contains(string(raw), "$("+variable+")") }
+	return err != nil || uses("context.pipelineRun.name") || uses("context.pipelineRun.uid") ||
+		uses("context.pipeline.name") && runinfo.PipelineName(q.Run) == q.Run.Name
 }
 
 // add folds value into the named digest.

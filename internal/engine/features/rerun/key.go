@@ -13,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
+	"millrace/internal/base/pac"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
@@ -23,12 +24,14 @@ import (
 	"millrace/internal/runwarning"
 )
 
-// This file implements crds.AnnotationReuseKey. It differs from a rerun in three ways. The run executes its own pipeline
-// and not a copy. If its source is unavailable, it runs every task instead of failing. No other run continues the same source.
+// This file implements crds.AnnotationReuseKey. A retest differs from a rerun in four ways. It reuses only the tasks in
+// crds.AnnotationReusableTasks. It has its own name and UID in the context variables. If its source is unavailable, it runs
+// every task instead of failing. No other run continues the same source.
 
 // A query asks which earlier run a starting run with crds.AnnotationReuseKey can continue.
 type query struct {
 	Key      string
+	Reusable []string           // the names of tasks
 	Run      *crds.PipelineRun  // with its inherited metadata and its substituted pipeline
 	Pipeline *crds.PipelineSpec // as its author wrote it
 
@@ -70,7 +73,7 @@ func notReused(why string) runwarning.Warning {
 // prepareReuse plans what a run with a reuse key needs before it starts.
 func prepareReuse(p *planner.Planner, q query) (planner.Plan, bool) {
 	switch a := notes.Get[*answer](p.Notes); {
-	case q.Run.Annotations[crds.AnnotationReuseKey] == "", runinfo.IsNested(p.Run):
+	case q.Run.Annotations[crds.AnnotationReuseKey] == "", len(q.Reusable) == 0, runinfo.IsNested(p.Run):
 		return planner.Plan{}, false
 	case rerunplan.IsRerun(p.Run), p.Run.Status.Annotations[crds.StatusNotReused] != "": // crds.AnnotationRerunOf has decided
 		return planner.Plan{}, false
@@ -134,13 +137,17 @@ func sourceProblem(o *planner.Observation, source *crds.PipelineRun, inputs map[
 	return ""
 }
 
-// onlyJudgesIgnoredFailures reports whether plan reuses a failure and runs only finally tasks. If they check that failure, no retest could pass.
-func onlyJudgesIgnoredFailures(source *crds.PipelineRun, plan rerunplan.Plan) (reusesFailure bool) {
-	for _, step := range plan.Steps[:len(source.Status.PipelineSpec.Tasks)] {
-		if step.Action == rerunplan.Run || step.Action == rerunplan.Repeat {
-			return false
-		}
-		reusesFailure = reusesFailure || slices.ContainsFunc(plan.Reused[step.Task], func(c rerunplan.Child) bool { return c.Failed })
+// whyNoRetest returns the reason if the run's creator has asked for a fresh run, or else "".
+func whyNoRetest(run *crds.PipelineRun) string {
+	isJob := func(owner metav1.OwnerReference) bool { return strings.HasPrefix(owner.APIVersion, "batch/") }
+	switch {
+	case pac.AsksForFullRun(run):
+		return "the comment /test runs every task"
+	case run.Annotations[pac.EventType] == pac.Incoming:
+		return "a run from an incoming webhook is not a retest"
+	case slices.ContainsFunc(run.OwnerReferences, isJob):
+		return "a run of a CronJob or a Job is not a retest"
+	default:
+		return ""
 	}
-	return reusesFailure
 }

@@ -53,10 +53,11 @@ func (r loader) findReuse(ctx context.Context, q *query) (*answer, error) {
 	if source == nil {
 		return reuse, err
 	}
-	reuse.NothingToReuse = pac.AsksForFullRun(r.Run) || !source.IsFailed()
-	if pac.AsksForFullRun(r.Run) {
-		return reuseNothing(reuse, "the comment /test runs every task"), nil
+	if why := whyNoRetest(r.Run); why != "" {
+		reuse.NothingToReuse = true
+		return reuseNothing(reuse, why), nil
 	}
+	reuse.NothingToReuse = !source.IsFailed()
 	problem := sourceProblem(&r.Observation, source, inputs.digests)
 	if problem == "" {
 		problem, err = r.continueFrom(ctx, q, source, reuse)
@@ -91,17 +92,18 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 	if err := rerunplan.Check(source); err != nil {
 		return err.Error(), nil //nolint:nilerr // the run executes every task instead
 	}
+	selectTasks := func(source *crds.PipelineRun, get rerunplan.Getter) (rerunplan.Plan, error) {
+		return rerunplan.DecideRetest(source, get, q.Reusable)
+	}
 	// readInputs has compared the remote definitions. The source's references may name a git Secret that has expired.
-	d, problem, err := r.decide(ctx, source, func(string, crds.ResolverRef) (string, error) { return rerunplan.Unchecked, nil })
+	d, problem, err := r.decide(ctx, source, selectTasks, func(string, crds.ResolverRef) (string, error) { return rerunplan.Unchecked, nil })
 	plan := d.plan
 	switch {
 	case problem != "" || err != nil:
 		return problem, err
 	case len(plan.Reused) == 0:
 		reuse.NothingToReuse = true
-		return "it has no succeeded task to reuse", nil
-	case onlyJudgesIgnoredFailures(source, plan):
-		return "its finally tasks would only see its ignored failures again", nil
+		return "each of its reusable tasks must run again", nil
 	case d.Obstacle != "":
 		return d.Obstacle, nil
 	}
@@ -119,6 +121,8 @@ func (r loader) continueFrom(ctx context.Context, q *query, source *crds.Pipelin
 	delete(annotations, crds.StatusSourcePipeline)
 	annotations[crds.StatusReused] = replaceGitSecret(source, annotations[crds.StatusReused], pac.GitSecretOf(r.Run)) // a result can name the Secret
 	annotations[crds.StatusContinues] = source.Name
+	// A task that runs again may name something outside the cluster after its run, and must not find what the source left there.
+	annotations[crds.StatusOrigin] = r.Run.Name + "/" + string(r.Run.UID)
 	maps.Copy(reuse.Annotations, annotations)
 	reuse.Reserve = &reserveSource{Source: source, Claims: d.claims()}
 	return "", nil

@@ -16,7 +16,7 @@ import (
 // Reruns attaches crds.AnnotationRerunOf to the PipelineRun reconciler. It also has the hooks that apply the reused children of Keys.
 func Reruns() pipelinerun.Feature {
 	return pipelinerun.Feature{
-		Plan:  planner.Feature{Override: copySource, Prepare: prepareStatus, Revise: withSigningDisabled},
+		Plan:  planner.Feature{Override: copySource, Prepare: prepareStatus, Start: restartIfEdited, Revise: withSigningDisabled},
 		Tasks: dag.Feature{Load: loadRerun, Supply: supplyChildren}, Report: report, LoadPipeline: observeRerun,
 	}
 }
@@ -25,7 +25,10 @@ func Reruns() pipelinerun.Feature {
 // these results of a run's children refer to are known to be missing.
 func Keys(filesAreGone FilesAreGone) pipelinerun.Feature {
 	start := func(p *planner.Planner, s *scope.Scope, written *crds.PipelineSpec) (planner.Plan, bool) {
-		return prepareReuse(p, query{Key: s.Vars.Text(s.Run.Annotations[crds.AnnotationReuseKey]), Run: s.Run, Pipeline: written, filesAreGone: filesAreGone})
+		return prepareReuse(p, query{
+			Key: s.Vars.Text(s.Run.Annotations[crds.AnnotationReuseKey]), Reusable: crds.ReusableTasks(s.Run.Annotations),
+			Run: s.Run, Pipeline: written, filesAreGone: filesAreGone,
+		})
 	}
 	return pipelinerun.Feature{Plan: planner.Feature{Prepare: storeAnswer, Start: start}}
 }

@@ -2,7 +2,6 @@ package rerun
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,7 +17,6 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/rerunplan"
-	"millrace/internal/engine/resolution"
 	"millrace/internal/origin"
 	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
@@ -27,14 +25,11 @@ import (
 // A loader reads the earlier run that a run reuses.
 type loader struct{ *pipelinerun.Pass }
 
-// observeRerun reads a rerun's source run. If the rerun has already copied it, observeRerun loads that copy.
+// observeRerun reads a rerun's source run, unless the rerun has already stored what it takes from there.
 func observeRerun(ctx context.Context, p *pipelinerun.Pass) (loaded bool, err error) {
 	r, s := loader{p}, &snapshot{Annotations: map[string]string{}}
-	switch {
-	case !rerunplan.Requested(p.Run):
+	if !rerunplan.Requested(p.Run) || rerunplan.IsRerun(p.Run) {
 		return false, nil
-	case rerunplan.IsRerun(p.Run):
-		return true, r.loadSourcePipeline(ctx)
 	}
 	p.Notes.Put(s)
 	if rerunplan.NeedsRequester(p.Run) {
@@ -109,7 +104,7 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 	if own.Creator == origin.PAC && own.Source != earlier.Source { // the run was created with a request for reuse; see findForeignSource
 		return fmt.Sprintf("its origin is %q, and this run's is %q", earlier, own) + "; remove the annotation", nil
 	}
-	d, problem, err := r.decide(ctx, source, func(kind string, ref crds.ResolverRef) (string, error) {
+	d, problem, err := r.decide(ctx, source, rerunplan.Decide, func(kind string, ref crds.ResolverRef) (string, error) {
 		version, outcome, err := resolveVersion(ctx, r.Pass, kind, ref)
 		if outcome.Pending {
 			s.Pending = append(s.Pending, outcome)
@@ -121,21 +116,8 @@ func (r loader) snapshotSourceRun(ctx context.Context, s *snapshot) (problem str
 	}
 	maps.Copy(s.Annotations, own.Continuing(earlier).Record())
 	if d.Obstacle != "" { // the rerun becomes an ordinary run; see rerunplan.Requested
-		s.Annotations[crds.StatusNotReused] = fmt.Sprintf("cannot continue PipelineRun %q: %s", source.Name, d.Obstacle)
-		s.Annotations = runwarning.Add(s.Annotations, notReused(s.Annotations[crds.StatusNotReused]))
+		s.Annotations = withObstacle(s.Annotations, source.Name, d.Obstacle)
 		return "", nil
-	}
-	if ref := runinfo.PipelineRef(source); ref != nil && ref.Resolver != "" {
-		if doc, ok, err := r.ResolutionScope().ReadPin(ctx, source.UID, crds.KindPipeline, ref.ResolverRef); err != nil {
-			return "", err
-		} else if ok {
-			s.StoredPipeline = &doc
-		}
-	}
-	// Read the source run again. If it was deleted meanwhile, garbage collection may have deleted
-	// its stored Pipeline before the read above.
-	if current, problem, err := r.getSourceRun(ctx, run); current == nil {
-		return problem, err
 	}
 	annotations, err := d.annotations(source)
 	maps.Copy(s.Annotations, annotations)
@@ -155,66 +137,6 @@ func (r loader) getSourceRun(ctx context.Context, run *crds.PipelineRun) (source
 		return nil, err.Error(), nil //nolint:nilerr // this problem fails the rerun; it is not a reconcile error
 	}
 	return source, "", nil
-}
-
-// loadSourcePipeline loads the pipeline that a rerun copied from its source run. The copy has no
-// signature, so the original Pipeline is also loaded and verified with the current policies.
-func (r loader) loadSourcePipeline(ctx context.Context) error {
-	var copied rerunplan.SourcePipeline
-	if err := json.Unmarshal([]byte(r.Run.Status.Annotations[crds.StatusSourcePipeline]), &copied); err != nil {
-		r.Lookup.Err = fmt.Errorf("status.annotations[%s] was modified: %w; create the rerun again", crds.StatusSourcePipeline, err)
-		return nil
-	}
-	if err := r.LoadPipeline(ctx); err != nil {
-		return err
-	}
-	original, ref := r.Pipeline, r.Run.Spec.PipelineRef
-	remote := ref != nil && ref.Resolver != ""
-	if remote && (r.Lookup.Pending || !r.ShouldResolvePipeline()) {
-		return nil // the remote Pipeline is still being resolved, or the run is pending or cancelled
-	}
-	r.Pipeline = &crds.Pipeline{ObjectMeta: copied.Metadata(original, ref == nil), Spec: copied.Pipeline.Spec}
-	switch lookup := r.Lookup; {
-	case !remote:
-		r.Lookup = resolution.Outcome{} // the rerun has its own copy of the pipeline, so an error in reading the original does not matter
-	case lookup.Pinned, sameDigest(lookup.Source, copied.RefSource):
-		r.Lookup.Source = copied.RefSource
-	default:
-		return r.verifyCopiedPipeline(ctx, copied)
-	}
-	return nil
-}
-
-func sameDigest(a, b *crds.RefSource) bool {
-	return a != nil && b != nil && len(a.Digest) > 0 && maps.Equal(a.Digest, b.Digest)
-}
-
-// verifyCopiedPipeline is used when the original remote Pipeline has changed or is gone. It
-// verifies the rerun's copy as an unsigned document, which passes only if no policy requires a
-// signature.
-func (r loader) verifyCopiedPipeline(ctx context.Context, copied rerunplan.SourcePipeline) (err error) {
-	source := copied.RefSource
-	if source == nil { // the source run recorded no provenance
-		source = r.Lookup.Source
-	}
-	r.Lookup = resolution.Outcome{Source: copied.RefSource}
-	verify := r.ResolutionScope().Verify
-	if verify == nil {
-		return nil
-	}
-	raw, err := json.Marshal(crds.Pipeline{
-		APIVersion: crds.APIVersion, Kind: crds.KindPipeline,
-		Name: copied.Pipeline.Name, Spec: copied.Pipeline.Spec,
-	})
-	if err != nil {
-		return err
-	}
-	r.Lookup.Verdict, err = verify(ctx, resolution.Document{Namespace: r.Run.Namespace, Kind: crds.KindPipeline, Raw: raw, Source: source})
-	if r.Lookup.Rejected != nil {
-		r.Lookup.Rejected = fmt.Errorf("cannot verify the original run's Pipeline because that version is no longer available%s: %w",
-			rerunplan.RerunAll, r.Lookup.Rejected)
-	}
-	return err
 }
 
 // shareClaim makes a rerun take over a PVC.

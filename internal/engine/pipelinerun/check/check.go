@@ -49,7 +49,7 @@ func newChecker(s *scope.Scope, definitions Definitions, options Options) *check
 func Run(s *scope.Scope, options Options) *failure.Failure {
 	c := newChecker(s, Definitions{}, options)
 	for _, check := range []func(*crds.PipelineSpec) *failure.Failure{
-		c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs, c.checkMatrixLimits,
+		c.checkRun, c.checkSpec, c.checkParams, c.checkWorkspaces, c.checkTaskRunSpecs, c.checkTaskNames,
 	} {
 		if f := check(s.Spec); f != nil {
 			return f
@@ -101,9 +101,6 @@ func (c *checker) checkRun(*crds.PipelineSpec) *failure.Failure {
 }
 
 func (c *checker) checkSpec(spec *crds.PipelineSpec) *failure.Failure {
-	if runinfo.HasCopiedPipeline(c.run) {
-		return nil
-	}
 	rules := c.options.Rules
 	if c.run.Spec.PipelineSpec == nil { // an older release may have stored the referenced Pipeline without validating its annotations
 		rules.IgnoreInvalidAnnotations = true
@@ -130,10 +127,10 @@ func (c *checker) checkTaskRunSpecs(spec *crds.PipelineSpec) *failure.Failure {
 	return nil
 }
 
-// checkMatrixLimits validates the task names in matrix-max-parallel, which admission cannot do for a
+// checkTaskNames validates the task names in the run's annotations, which admission cannot do for a
 // referenced Pipeline.
-func (c *checker) checkMatrixLimits(spec *crds.PipelineSpec) *failure.Failure {
-	if errs := validation.MatrixLimits(c.run.Annotations, spec); len(errs) > 0 {
+func (c *checker) checkTaskNames(spec *crds.PipelineSpec) *failure.Failure {
+	if errs := validation.TaskNames(c.run.Annotations, spec); len(errs) > 0 {
 		return failure.Invalid("PipelineRun %s can't be Run: %s", runinfo.Key(c.run), failure.Summarize(errs))
 	}
 	return nil

@@ -301,7 +301,7 @@ func (b *Builder) finish(req Request, child *metav1.ObjectMeta, spec any) {
 // isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.
 func isParentOnlyAnnotation(annotation string) bool {
 	return !resolution.IsInheritable(annotation) || crds.IsReservedAnnotation(annotation) ||
-		annotation == crds.AnnotationStatusMessage || annotation == crds.AnnotationReuseKey || annotation == crds.AnnotationContinuedBy ||
+		annotation == crds.AnnotationStatusMessage || annotation == crds.AnnotationReusableTasks || annotation == crds.AnnotationContinuedBy ||
 		annotation == crds.AnnotationSkipFinally
 }
 

@@ -160,10 +160,6 @@ func (p *Planner) WrittenPipeline() (*crds.PipelineSpec, *failure.Failure) {
 		return nil, failure.New(crds.PipelineRunReasonResourceVerificationFailed, "%v", o.Lookup.Rejected)
 	case errors.Is(o.Lookup.Err, resolution.ErrInvalid):
 		return nil, failure.Invalid("Failed dryRunValidation for PipelineRun %s: %v", run.Name, o.Lookup.Err)
-	case runinfo.HasCopiedPipeline(run) && o.Lookup.Err != nil:
-		return nil, pipelineUnavailableFailure(run, "%v", o.Lookup.Err)
-	case runinfo.HasCopiedPipeline(run):
-		return &o.Pipeline.Spec, nil
 	case ref == nil && run.Spec.PipelineSpec == nil:
 		return nil, pipelineUnavailableFailure(run, "PipelineRun %s not providing PipelineRef or PipelineSpec", run.Name)
 	case ref == nil:
@@ -195,7 +191,7 @@ func pipelineUnavailableFailure(run *crds.PipelineRun, format string, args ...an
 // runProvenance returns the controller's settings and the source of a remote Pipeline.
 func runProvenance(o *Observation, config *Config) *crds.Provenance {
 	ref := o.Run.Spec.PipelineRef
-	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource || runinfo.HasCopiedPipeline(o.Run) && o.Lookup.Source == nil {
+	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource {
 		return config.Provenance
 	}
 	return resolution.Provenance(config.Provenance, o.Lookup.Source, crds.KindPipeline, o.Pipeline, o.Pipeline.Spec)
@@ -273,7 +269,7 @@ func (p *Planner) AwaitResolver(reason crds.PipelineRunReason, subject string, p
 // storeDefinitionActions plans to store each resolved remote definition that is not stored yet.
 func (p *Planner) storeDefinitionActions() []Action {
 	var actions []Action
-	// Only a rerun reads the stored Pipeline, and a nested run cannot be rerun.
+	// If the controller crashes before the run starts, the stored Pipeline still matches the stored Tasks. A nested run's parent stores its Pipeline.
 	if ref, doc := runinfo.PipelineRef(p.Run), p.Lookup.Document; ref != nil && !runinfo.IsNested(p.Run) && doc != nil && !p.Lookup.Pinned {
 		actions = append(actions, StoreDefinition(p.Run, ref.ResolverRef, *doc, p.Now)) // not shared, because it often changes with each commit
 	}

@@ -66,7 +66,7 @@ func Origin(run *crds.PipelineRun) (string, types.UID) {
 }
 
 // ContextVariables returns the $(context.*) variables. A rerun uses the name and UID of the
-// original run, because the stored pipeline and the paths in its workspaces contain them.
+// original run, because the results and the paths in its workspaces may contain them.
 func ContextVariables(run *crds.PipelineRun, pipeline string) map[string]string {
 	name, uid := Origin(run)
 	return map[string]string{
@@ -83,12 +83,6 @@ func PVCOwnerUID(run *crds.PipelineRun) types.UID {
 	return uid
 }
 
-// HasCopiedPipeline reports whether the run is a rerun. A rerun copies its pipeline, already validated and substituted, from the original run.
-// A run that continues another by its reuse key does not.
-func HasCopiedPipeline(run *crds.PipelineRun) bool {
-	return run.Status.Annotations[crds.StatusOrigin] != "" && run.Status.Annotations[crds.StatusContinues] == ""
-}
-
 // PipelineName returns the value of $(context.pipeline.name).
 func PipelineName(run *crds.PipelineRun) string {
 	if name := run.Labels[crds.LabelPipeline]; name != "" && run.HasStarted() && run.Spec.PipelineRef != nil {
@@ -97,11 +91,8 @@ func PipelineName(run *crds.PipelineRun) string {
 	if key, err := PipelineKey(PipelineRef(run), run.Namespace); err == nil && key.Name != "" {
 		return key.Name
 	}
-	if run.Status.Annotations[crds.StatusContinues] != "" {
-		name, _ := Origin(run)
-		return name
-	}
-	return run.Name
+	name, _ := Origin(run)
+	return name
 }
 
 // QualifiedPipelineName returns namespace/pipeline, for messages.

@@ -23,9 +23,6 @@ type variableEnv struct {
 
 // Substitute returns a copy of the pipeline with params, context and workspaces.NAME.bound replaced.
 func (s *Scope) Substitute() (*crds.PipelineSpec, error) {
-	if runinfo.HasCopiedPipeline(s.Run) {
-		return s.Spec, nil
-	}
 	first := s.variablesForStoredSpec(s.params)
 	later := first
 	if s.Run.Spec.PipelineRef != nil {

@@ -10,7 +10,6 @@ metadata:
     pipelinesascode.tekton.dev/max-keep-runs: "20"
     millrace.dev/concurrency-group: "ci {{ source_url }} {{ source_branch }} {{ target_branch }}"
     millrace.dev/concurrency-policy: cancel-in-progress
-    millrace.dev/reuse-key: "{{ source_branch }} {{ revision }}"
     millrace.dev/keep-failed-log: "true"
     millrace.dev/prestart: shared-files
 spec:
