@@ -41,6 +41,8 @@ spec:
     value: $(body.ref)
   - name: revision
     value: $(body.after)
+  - name: pushed-at
+    value: $(body.repository.pushed_at)
 ---
 apiVersion: triggers.tekton.dev/v1beta1
 kind: TriggerTemplate
@@ -51,6 +53,8 @@ spec:
   - name: url
   - name: ref
   - name: revision
+  - name: pushed-at
+    default: ""
   resourcetemplates:
   - apiVersion: tekton.dev/v1
     kind: PipelineRun
@@ -59,9 +63,9 @@ spec:
       annotations:
         millrace.dev/concurrency-group: $(tt.params.url) $(tt.params.ref)
         millrace.dev/concurrency-policy: cancel-in-progress
+        millrace.dev/concurrency-order: $(tt.params.pushed-at)
         millrace.dev/cache-project: $(tt.params.url)
         millrace.dev/cache-branch: $(tt.params.ref)
-        millrace.dev/reuse-key: $(tt.params.url) $(tt.params.ref) $(tt.params.revision)
         millrace.dev/keep-failed-log: "true"
         millrace.dev/prestart: shared-files
     spec:

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"sigs.k8s.io/yaml"
 )
@@ -21,11 +22,12 @@ func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	s, template := space{t, shell.namespace}, triggerTemplateRun(t, "../../examples/on-push-triggers.yaml")
 	s.must("create", "quota", "no-pods", "--hard=pods=0")
 	s.must("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "--timeout="+patience.String())
-	commit := func(name string) string { return fmt.Sprintf("%040x", name) } // a reuse key needs a full hash
+	commit := func(name string) string { return fmt.Sprintf("%040x", name) }
 	push := func(name, branch string) {
 		const labels = `"labels":{"triggers.tekton.dev/eventlistener":"on-push","triggers.tekton.dev/trigger":"branch-push"}` // Triggers adds them
 		s.create(strings.NewReplacer(`"generateName":"push-"`, `"name":"`+name+`",`+labels, "$(tt.params.revision)", commit(name),
-			"$(tt.params.url)", "https://git.example.com/app.git", "$(tt.params.ref)", "refs/heads/"+branch).Replace(template))
+			"$(tt.params.url)", "https://git.example.com/app.git", "$(tt.params.ref)", "refs/heads/"+branch,
+			"$(tt.params.pushed-at)", fmt.Sprint(time.Now().Unix())).Replace(template))
 		s.must("wait", "--for=create", "taskrun/"+name+"-test", "--timeout="+patience.String())
 	}
 	push("first", "main")

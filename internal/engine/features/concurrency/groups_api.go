@@ -233,6 +233,7 @@ func (g *Groups) decideAdmission(group groupKey, run metav1.Object) (d admission
 		q = g.readQueueLocked(group)
 		free = g.hasFreeSlotLocked(group, q, m)
 	}
+	noteRepeats(group, g.members[group])
 	newest, superseded := q.cancellationsFor(m)
 	age := time.Since(m.firstSeen)
 	d.wait = &Wait{}

@@ -31,6 +31,8 @@ type membership struct {
 	Limit  int       `json:"limit"`
 	Cancel bool      `json:"cancel,omitempty"`
 	Joined time.Time `json:"joined"`
+	// Subject is set with Cancel; see subjectOf.
+	Subject string `json:"subject,omitempty"`
 	// Version is the run's first known resourceVersion. It breaks ties in creation time.
 	Version string `json:"version"`
 }
@@ -67,7 +69,8 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 	if err := validation.Annotations(kind, runAnnotations).ToAggregate(); err != nil || groupTemplate == "" {
 		return nil, nil, err
 	}
-	group, err := expandGroupName(groupTemplate, vars())
+	values := vars()
+	group, err := expandGroupName(groupTemplate, values)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -78,10 +81,14 @@ func Join(kind string, run metav1.Object, arrival string, vars func() variables.
 		return nil, nil, nil
 	}
 	limit, _ := strconv.Atoi(runAnnotations[crds.AnnotationConcurrencyLimit]) // the annotation was validated above
-	raw, err := json.Marshal(membership{
+	t := membership{
 		UID: run.GetUID(), Group: group, Limit: cmp.Or(limit, 1), Cancel: runAnnotations[crds.AnnotationConcurrencyPolicy] == crds.ConcurrencyCancel,
 		Joined: now.UTC(), Version: cmp.Or(arrival, run.GetResourceVersion()),
-	})
+	}
+	if t.Cancel {
+		t.Subject = subjectOf(run, values)
+	}
+	raw, err := json.Marshal(t)
 	labels = map[string]string{Label: hashGroupName(group), crds.LabelSlot + hashGroupName(group): string(run.GetUID())}
 	annotations = map[string]string{crds.AnnotationQueueTicket: string(raw)}
 	// AnnotationStatusMessage says why a parent or a group cancelled a run. This run has no parent and is only now joining its group, so

@@ -42,8 +42,8 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 	if m != head {
 		held += heldWhenQueuedMessageSuffix
 	}
-	if spared, found := q.sparedBy(m); m.Cancel && found {
-		held += "; " + m.rank.whySpared(spared)
+	if why := q.whySpared(m); m.Cancel && why != "" {
+		held += "; " + why
 	}
 	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s",
 		m.Group, m.Limit, held, Label, group.nameHash)

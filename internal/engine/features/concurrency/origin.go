@@ -57,8 +57,8 @@ func (r rank) whySpared(other rank) string {
 	return "this run may be for a pull request, so it does not cancel a push's run"
 }
 
-// rankOf returns the rank of a run of the kind s. A child has that of its top-level PipelineRun.
-func (g *Groups) rankOf(s *runKind, run *partialRun) rank {
+// topLevelRun returns the run whose origin a run of the kind s shares, or nil if that run is not cached.
+func (g *Groups) topLevelRun(s *runKind, run *partialRun) *partialRun {
 	kind := crds.KindTaskRun
 	if s.cache.Name() == crds.ResourcePipelineRuns {
 		kind = crds.KindPipelineRun
@@ -67,7 +67,7 @@ func (g *Groups) rankOf(s *runKind, run *partialRun) rank {
 		visited[run.UID] = true
 		owner := origin.Parent(kind, run)
 		if owner == nil {
-			return rankOfOrigin(origin.Of(run, run.Status.Annotations))
+			return run
 		}
 		parent := g.cachedOwnerRun(run.Namespace, wire.Owner{Name: owner.Name, UID: owner.UID})
 		if parent == nil {
@@ -79,5 +79,5 @@ func (g *Groups) rankOf(s *runKind, run *partialRun) rank {
 		}
 		run = &decoded
 	}
-	return rank{}
+	return nil
 }

@@ -20,12 +20,14 @@ type member struct {
 	rootRunUID       types.UID // the UID of the outermost enclosing PipelineRun, or of the run itself
 	rootRunName      string
 	rank             rank
+	order            uint64 // see declaredOrder
 	conditionMessage string // the message of the Succeeded condition
 
 	started         bool // the run has started and is not being deleted
 	admitted        bool // this process has allowed the run to start
 	willNotStart    bool // the run has a spec.status or is being deleted
 	queuedElsewhere bool // the run is pending until another controller admits it
+	repeats         bool // the run repeats an earlier one, so its age says nothing about its commit
 	cancelled       bool
 	firstSeen       time.Time
 
@@ -102,7 +104,7 @@ func (q queue) supersededMembers(r rank) (newest *member, older []*member) {
 	for _, m := range q {
 		switch {
 		case !m.isLive() || compareByAge(m, newest) >= 0 || m.rootRunUID == newest.rootRunUID:
-		case !r.mayCancel(m.rank):
+		case !r.mayCancel(m.rank), newest.mayBeOutdatedBy(m):
 			spareSlots = max(0, spareSlots-1)
 		default:
 			older = append(older, m)
@@ -112,13 +114,18 @@ func (q queue) supersededMembers(r rank) (newest *member, older []*member) {
 	return newest, older[:max(0, len(older)-spareSlots)]
 }
 
-// sparedBy returns the highest rank of the older live members that m may not cancel.
-func (q queue) sparedBy(m *member) (_ rank, found bool) {
+// whySpared explains why m does not cancel an older live member. It returns "" if m may cancel them all.
+func (q queue) whySpared(m *member) string {
+	hasOlder := func(matches func(*member) bool) bool {
+		return slices.ContainsFunc(q, func(other *member) bool { return other.isLive() && compareByAge(other, m) < 0 && matches(other) })
+	}
 	for _, r := range ranks() {
-		isSpared := func(other *member) bool { return other.rank == r && other.isLive() && compareByAge(other, m) < 0 }
-		if !m.rank.mayCancel(r) && slices.ContainsFunc(q, isSpared) {
-			return r, true
+		if !m.rank.mayCancel(r) && hasOlder(func(other *member) bool { return other.rank == r }) {
+			return m.rank.whySpared(r)
 		}
 	}
-	return rank{}, false
+	if hasOlder(m.mayBeOutdatedBy) {
+		return "this run may be for an earlier commit, so it does not cancel the run of another commit"
+	}
+	return ""
 }

@@ -15,12 +15,13 @@ import (
 	"millrace/indexer"
 	"millrace/internal/base/externalqueue"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/origin"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
 
 // A groupKey is a key of the cache index of groups. Two keys are special: an empty nameHash selects
-// the namespace's runs that may still join a group, and the zero key selects all queued runs.
+// the namespace's runs that may still join a group, and the zero key selects all queued runs. See also subjectKey.
 type groupKey struct{ namespace, nameHash string }
 
 type cacheAndClient struct {
@@ -69,6 +70,7 @@ func (s *runKind) addGroupIndexKeys(run *wire.Object, add func(groupKey)) {
 	if reason, _ := run.Facet(s.reasonField); grouped && reason == crds.ReasonQueued {
 		add(groupKey{})
 	}
+	addSubjectKey(run, add)
 	if s.mayJoinGroupLater(run) {
 		add(groupKey{namespace: strings.Clone(run.Key().Namespace)})
 	}
@@ -122,7 +124,10 @@ func (g *Groups) refreshMember(s *runKind, m *member, cached indexer.Glance) boo
 	m.membership, m.kind, m.resourceVersion, m.created = t, s, run.ResourceVersion, run.CreationTimestamp.Time
 	m.cancelRejected = time.Time{}
 	m.key = types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-	m.rank = g.rankOf(s, &run)
+	m.rank = rank{}
+	if top := g.topLevelRun(s, &run); top != nil {
+		m.rank, m.order, m.repeats = rankOfOrigin(origin.Of(top, top.Status.Annotations)), declaredOrder(top), m.repeats || origin.IsRepeat(top)
+	}
 	m.conditionMessage = run.succeededCondition().Message
 	m.started = run.started() && run.DeletionTimestamp == nil
 	m.willNotStart = run.Spec.Status != "" || run.DeletionTimestamp != nil
