@@ -53,7 +53,7 @@ SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissi
 SLOWEST := $(SLOWEST)|ChecksNameEachMistake|ChaptersPassWithLater|AcceptADifferentProgram|GenerateIsDeterministic|ImageDigestIsReproducible
 SLOWEST := $(SLOWEST)|BothSidesRead|ReplayRejectsMerged|AboutAsLargeAs|SameSeedGeneratesTheSameObjects|RunsHaveUniqueKeys
 # make check and make test also skip these tests. make unit and .ci/run run them.
-SLOW := $(SLOWEST)|ShardsWriteOnly|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|ReuseBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
+SLOW := $(SLOWEST)|ShardsWriteOnly|SystematicFaults|TestSimulationIsDeterministic|PrestartBreaksNo|ControlsBreakNo|RetestsBreakNo|ReuseBreakNo|DeploymentsBreakNo|DefinitionsBreakNo|SmallAndStatic|DiffCompiles
 # With -short, random tests draw fewer cases. Many tests wait, so more packages run at once than the machine has cores.
 SAMPLE := -short
 UNIT = test $(SAMPLE) -timeout 1h -p $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
@@ -206,6 +206,9 @@ sim-retests: ### sim retests: random faults on runs with a reuse key, with clean
 
 sim-trust: ### sim trust: random histories of forks, merges and retests, with caches and every kind of volume
 	@WORKLOAD=trust $(MAKE) sim FROM=$(FROM)
+
+sim-deployments: ### sim deployments: random histories of retests, nightly runs and redeliveries, with steps that deploy to a server
+	@WORKLOAD=deployments $(MAKE) sim FROM=$(FROM)
 
 sim-prestart: ### sim prestart: random faults on pipelines that create their pods early
 	@WORKLOAD=prestart $(MAKE) sim FROM=$(FROM)

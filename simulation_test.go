@@ -45,6 +45,7 @@ import (
 //	WORKLOAD=controls         use the workload for fail fast, parallelism limits, retry policies and quotas
 //	WORKLOAD=retests          use the workload for runs with a reuse key
 //	WORKLOAD=trust            use the workload for the files that caches and reuse keys pass between runs
+//	WORKLOAD=deployments      use the workload for steps with effects outside the cluster
 //	WORKLOAD=definitions      use the workload for runs that share remote definitions
 //	REGISTRY=1                pass the workload's workspaces through a registry
 //	SHARDED=1                 run four shards instead of a leader
@@ -265,6 +266,17 @@ func TestCachesAndReuseBreakNoInvariant(t *testing.T) {
 	}
 	if counts := total(simulateAll(t, plans)).Counts; counts["must_reuse"] == 0 || counts["must_restore"] == 0 {
 		t.Errorf("got the counts %v, want seeds that require both reuse and a cache", counts)
+	}
+}
+
+func TestDeploymentsBreakNoInvariant(t *testing.T) {
+	onlyIf(t)
+	var plans []simulation.Plan
+	for seed := range schedule.Seed(fewSeedsOfOtherWorkloads) {
+		plans = append(plans, simulation.RandomPlan(simulation.Deployments, seed+1))
+	}
+	if counts := total(simulateAll(t, plans)).Counts; counts["retests_continued"] == 0 {
+		t.Errorf("got the counts %v, want a retest that reuses a task", counts)
 	}
 }
 

@@ -38,6 +38,7 @@ type Facts struct {
 	pvcExists   map[types.NamespacedName]bool
 	imagePushes map[string][]time.Time // see World.pushImage
 	builds      []*build               // the runs that the workload Trust has drawn, in order of creation
+	deliveries  []*delivery            // the same for the workload Deployments
 
 	objectCounts   map[string]int    // number of objects of each resource at the end; only pods with a TaskRun label are counted
 	latestVersions map[string]uint64 // each resource's latest resourceVersion at the final metrics scrape

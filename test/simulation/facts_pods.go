@@ -31,6 +31,7 @@ type Pod struct {
 
 	commands    []kubelet.StepStart  // the step commands that have started in this pod
 	reads       []fileRead           // what those commands have read, if the workload has files
+	tested      []deployment         // what its steps found on the staging server
 	started     bool                 // the kubelet has reported the start of the first step
 	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
 	inStatus    bool                 // the TaskRun's status has shown that a step of this pod started

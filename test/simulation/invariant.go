@@ -63,6 +63,8 @@ func Invariants() []Invariant {
 		{"I33", "a run with caches or a reuse key tests its own commit, and has the verdict of a full run", sameVerdictAsFullRun},
 		{"I34", "no file moves to a more trusted run, or to another pull request or project", filesKeepTheirTrust},
 		{"I35", "without faults, a retest of the guide's pipeline reuses its clone, and what main saves is restored", combine(cloneIsReused, mainIsRestored)},
+		{"I36", "a retest, a nightly run or a rerun after an edit has the verdict of a full run, although steps deploy to a server", deploysLikeAFullRun},
+		{"I37", "without faults, a push cancels the run of the previous commit, and a redelivery cancels no run", newestCommitIsTested},
 		{"fault 5", "a silent watch is dropped within 90 s", silentWatchIsDropped},
 		{"fault 17", "a TaskRun waits while a quota, RBAC or an unavailable webhook blocks its pod, " +
 			"and fails for another rejection only with that in its message", rejectionsAreAwaitedOrReported},

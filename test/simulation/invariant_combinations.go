@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"millrace/crds"
 	"millrace/test/simulation/apiserver"
@@ -16,10 +17,17 @@ import (
 // noFalseSuccess checks invariant I29: a task that is reported as succeeded ran all its matrix combinations. It compares the user's spec with the
 // commands that kubelets started, so it shares no bookkeeping and no matrix code with the controller.
 func noFalseSuccess(c checker) {
-	k := successCheck{c, map[definitionKey]crds.PipelineSpec{}, map[*Run]crds.PipelineRunSpec{}, map[*Run]*Run{}}
+	k := successCheck{
+		checker: c, definitions: map[definitionKey]crds.PipelineSpec{}, replaced: map[definitionKey][]replacedPipeline{},
+		submitted: map[*Run]crds.PipelineRunSpec{}, source: map[*Run]*Run{},
+	}
 	c.onWrite("pipelines", func(e apiserver.Exchange) {
 		if !isController(e.Actor) {
-			k.definitions[definitionKey{e.Key.Namespace, "", e.Key.Name}] = apiserver.As[crds.Pipeline](e.After).Spec
+			key := definitionKey{e.Key.Namespace, "", e.Key.Name}
+			if old, edited := k.definitions[key]; edited {
+				k.replaced[key] = append(k.replaced[key], replacedPipeline{old, time.Now()})
+			}
+			k.definitions[key] = apiserver.As[crds.Pipeline](e.After).Spec
 		}
 	})
 	c.onWrite("resolutionrequests", func(e apiserver.Exchange) {
@@ -51,9 +59,15 @@ func noFalseSuccess(c checker) {
 type successCheck struct {
 	checker
 
-	definitions map[definitionKey]crds.PipelineSpec // the Pipelines that users and resolvers have provided
-	submitted   map[*Run]crds.PipelineRunSpec       // the spec with which a user created each PipelineRun
-	source      map[*Run]*Run                       // maps each rerun to its original run
+	definitions map[definitionKey]crds.PipelineSpec  // the Pipelines that users and resolvers have provided
+	replaced    map[definitionKey][]replacedPipeline // their earlier versions
+	submitted   map[*Run]crds.PipelineRunSpec        // the spec with which a user created each PipelineRun
+	source      map[*Run]*Run                        // maps each rerun to its original run
+}
+
+type replacedPipeline struct {
+	spec crds.PipelineSpec
+	at   time.Time
 }
 
 // A definitionKey identifies a Pipeline by its name. A remote Pipeline is identified by its resolver and the value of the first resolver param.
@@ -72,6 +86,11 @@ func (k successCheck) pipelineOf(p *Run) crds.PipelineSpec {
 	key := definitionKey{p.Key.Namespace, ref.Resolver, ref.Name}
 	if len(ref.Params) > 0 {
 		key.name = ref.Params[0].Value.StringVal
+	}
+	for _, old := range k.replaced[key] { // a run may execute any version that has existed since its creation
+		if stored := p.pipelineRun().Status.PipelineSpec; old.at.After(p.created) && stored != nil && len(stored.Tasks) == len(old.spec.Tasks) {
+			return old.spec
+		}
 	}
 	spec, known := k.definitions[key]
 	if !known {

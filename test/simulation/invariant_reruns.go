@@ -18,6 +18,9 @@ func reusedOnce(c checker) {
 		if after.Labels[labelCopy] != "" && (reuses || after.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
 			c.reportf("%s is a copy of a rerun and does not run every task: %s", p, p.state())
 		}
+		if after.Status.Annotations[crds.StatusNotReused] != "" && !reuses { // the status says that every task runs
+			delete(reusable, p)
+		}
 		if reuses && reusable[p] == nil {
 			reusable[p] = succeededWork(c.sourcesOf(p), reusable)
 			c.checkContinuation(p, after)

@@ -31,10 +31,10 @@ type Plan struct {
 	MissedEvent  *MissedEvent
 }
 
-// RandomPlan returns the plan with random faults that a seed stands for. Every third seed of the workload Trust has no faults,
-// because only then must caches and reuse work (invariant I35).
+// RandomPlan returns the plan with random faults that a seed stands for. Every third seed of the workloads Trust and Deployments has no faults,
+// because only then must caches, reuse and cancellation work (invariants I35 and I37).
 func RandomPlan(workload string, seed schedule.Seed) Plan {
-	if workload == Trust && seed%3 == 0 {
+	if (workload == Trust || workload == Deployments) && seed%3 == 0 {
 		return Plan{Seed: seed, Workload: workload}
 	}
 	return Plan{Seed: seed, Workload: workload, Chaos: 1}

@@ -23,13 +23,22 @@ import (
 //	check=PATH           reads a file, and fails if it holds a broken commit or the run is flaky; a missing file passes
 //	settings             fails if the team's ConfigMap or Secret is broken
 //
+// It also models what the workload Deployments has outside the cluster:
+//
+//	deploy=REGION        puts the run's commit on the staging server
+//	teardown=REGION      removes the deployment
+//	smoke=REGION         fails unless the server has a good commit
+//	scan                 fails if a vulnerability is known
+//	publish              fails if the run is flaky
+//
 // World.mu guards all of it.
 type storage struct {
 	w        *World
-	volumes  map[string]files // by the name that volumeID returns
-	registry map[string]files // by namespace and digest
-	started  map[*Pod]int     // the value of clock when a pod's first step started
-	clock    int              // counts the writes
+	volumes  map[string]files      // by the name that volumeID returns
+	registry map[string]files      // by namespace and digest
+	server   map[string]deployment // by region
+	started  map[*Pod]int          // the value of clock when a pod's first step started
+	clock    int                   // counts the writes
 }
 
 // files maps paths to files.
@@ -55,7 +64,7 @@ func (w *World) newStorage() kubelet.Files {
 	if !w.workload.files {
 		return nil
 	}
-	s := &storage{w: w, volumes: map[string]files{}, registry: map[string]files{}, started: map[*Pod]int{}}
+	s := &storage{w: w, volumes: map[string]files{}, registry: map[string]files{}, server: map[string]deployment{}, started: map[*Pod]int{}}
 	w.listen(func(e apiserver.Exchange) {
 		if e.Resource == "persistentvolumeclaims" && created(e) { // a recreated PVC is empty
 			delete(s.volumes, "PVC "+e.Key.String())
@@ -145,6 +154,18 @@ func (s *storage) execute(pod *Pod, c corev1.Container, word string) (ok bool) {
 		return s.write(pod, s.find(pod.last, c, name), content)
 	case "settings":
 		return !s.w.facts.buildOf(pod).team.hasBrokenSettings(time.Now())
+	case "deploy":
+		s.server[name] = deployment{commit: s.w.facts.deliveryOf(pod).commit, writer: pod, at: time.Now()}
+	case "teardown":
+		s.server[name] = deployment{writer: pod, at: time.Now()}
+	case "smoke":
+		found := s.server[name]
+		pod.tested = append(pod.tested, found)
+		return found.commit != "" && !isBroken(found.commit)
+	case "scan":
+		return !s.w.facts.deliveryOf(pod).advisory
+	case "publish":
+		return !s.w.facts.deliveryOf(pod).flaky
 	case "read":
 		found := s.find(pod.last, c, name).list()
 		for _, relative := range slices.Sorted(maps.Keys(found)) {

@@ -40,6 +40,8 @@ const (
 	Retests = "retests"
 	// Trust exercises build caches and reuse keys with random histories of pull requests, pushes and other runs.
 	Trust = "trust"
+	// Deployments exercises retests, reruns and cancel-in-progress with steps that have effects outside the cluster.
+	Deployments = "deployments"
 	// Definitions exercises the pins that runs share, with pushes, deletions and cleanup.
 	Definitions = "definitions"
 	// Features exercises opt-in features, such as concurrency groups, reruns and cleanup.
@@ -78,6 +80,7 @@ func workload(name string) Workload {
 		{Name: Retests, Duration: retestsDuration, Users: retestUsers},
 		// At the usual risk, faults would fail most pods that have a cache, and few files would move.
 		{Name: Trust, Duration: trustDuration, Users: trustUsers, files: true, podRisk: 0.15},
+		{Name: Deployments, Duration: deploymentsDuration, Users: deploymentUsers, files: true, podRisk: 0.15},
 		{Name: Prestart, Duration: prestartDuration, Users: prestartUsers},
 		{Name: Controls, Duration: controlsDuration, Users: controlUsers, PodFaults: podFault("evicted-pod", "evicted", 4*time.Second)},
 	}

@@ -42,7 +42,32 @@ func trustMutations() []Mutation {
 			Dir: "internal/engine/rerunplan", Plans: history(3),
 			Old: `v.isOwnClaim(vol):`, New: `v.isOwnClaim(vol) && !mutated("own-pvc-distrusted"):`,
 		},
+		{
+			Name: "undeclared-reused", Description: "a retest reuses a task that its author has not declared reusable", CaughtBy: "I36",
+			Dir: "internal/engine/rerunplan", Plans: deployments(3),
+			Old: `case t.undeclared &&`, New: `case t.undeclared && !mutated("undeclared-reused") &&`,
+		},
+		{
+			Name: "nightly-reuses", Description: "a nightly run reuses an earlier scan", CaughtBy: "I36",
+			Dir: "internal/engine/features/rerun", Plans: deployments(1),
+			Old: `== pac.Incoming:`, New: `== pac.Incoming && !mutated("nightly-reuses"):`,
+		},
+		{
+			Name: "edit-ignored", Description: "a rerun reuses tasks after an edit to the Pipeline", CaughtBy: "I36",
+			Dir: "internal/engine/features/rerun", Plans: deployments(36),
+			Old: `if !rerunplan.IsRerun(p.Run) ||`, New: `if mutated("edit-ignored") || !rerunplan.IsRerun(p.Run) ||`,
+		},
+		{
+			Name: "redelivery-cancels", Description: "a redelivered webhook cancels the run of a newer commit", CaughtBy: "I37",
+			Dir: "internal/engine/features/concurrency", Plans: deployments(3),
+			Old: `return m.repeats &&`, New: `return m.repeats && !mutated("redelivery-cancels") &&`,
+		},
 	}
+}
+
+// deployments is like history, for the workload Deployments.
+func deployments(seed schedule.Seed) []simulation.Plan {
+	return []simulation.Plan{{Seed: seed, Workload: simulation.Deployments}}
 }
 
 // history returns a plan without faults. In the workload Trust, the seed also decides which runs there are.
