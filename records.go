@@ -20,16 +20,14 @@ func (a *app) attachRecords() {
 	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
 }
 
-// recordDeletedPod passes a pod's last state to the reconciler, which would otherwise miss a pod
-// that started and was deleted between two reconciles. A standby replica skips the pods of
-// completed runs, because nothing would free those records.
+// recordDeletedPod passes a pod's last state to the reconciler, which needs it to know whether the pod ran a step.
+// It skips the pods of other than running runs, because nothing would free those records.
 func (a *app) recordDeletedPod(c indexer.Change) {
-	cached := a.activeTaskRuns.OwnerCached(c.Old)
-	if cached && !a.Leading(c) && !a.activeTaskRuns.OwnerRunning(c.Old) {
+	if !a.activeTaskRuns.OwnerRunning(c.Old) {
 		return
 	}
 	if pod, err := wire.Decode[corev1.Pod](c.Old); err == nil {
-		a.taskRunReconciler.PodGone(&pod, cached)
+		a.taskRunReconciler.PodGone(&pod, !c.FinalStateUnknown)
 	}
 }
 

@@ -274,8 +274,6 @@ const (
 	StatusWorkspaceWarning = "millrace.dev/workspace-warning"
 	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerunplan also reads it.
 	StatusWorkspaceProblems = "millrace.dev/workspace-problems"
-	// StatusWorkspaceSaving holds the outcome of a failed attempt, as JSON, while the attempt's stopped pod is still pushing its files.
-	StatusWorkspaceSaving = "millrace.dev/workspace-saving"
 	// StatusDefinitionRepository is the AnnotationWorkspaceRepository of a pending run's Task or Pipeline, or "". See AwaitsRepository.
 	StatusDefinitionRepository = "millrace.dev/definition-repository"
 )
@@ -405,6 +403,13 @@ const (
 	// StatusNamedMatrices lists the tasks whose children are named after the entries of matrix.include, separated by commas. It is stored
 	// before the first child exists, so that every later plan generates the same names. Preflight also reads it.
 	StatusNamedMatrices = "millrace.dev/named-matrices"
+	// StatusPodSubmitted is set from just before a TaskRun's pod is created until a step has started. It holds a resourceVersion of the
+	// pods from before the creation.
+	StatusPodSubmitted = "millrace.dev/pod-submitted"
+	// StatusRefusedPods lists the UIDs of a TaskRun's pods that were replaced because their node refused them.
+	StatusRefusedPods = "millrace.dev/refused-pods"
+	// StatusStoppedAttempt holds the outcome of a failed attempt, as JSON, until its stopped pod has pushed any workspace files and reported its end.
+	StatusStoppedAttempt = "millrace.dev/workspace-saving"
 	// StatusCustomTaskDeadline is the time at which a stopping run no longer waits for its cancelled custom tasks.
 	StatusCustomTaskDeadline = "millrace.dev/custom-task-deadline"
 	// StatusRejected, per task, says why the task's child runs cannot be created.

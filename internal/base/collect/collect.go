@@ -15,6 +15,19 @@ func Merged(base, overrides map[string]string) map[string]string {
 	return out
 }
 
+// Without returns m without these keys. It returns nil if that removes the last one.
+func Without(m map[string]string, keys ...string) map[string]string {
+	for _, key := range keys {
+		if _, ok := m[key]; ok {
+			m = maps.Clone(m)
+			if delete(m, key); len(m) == 0 {
+				return nil
+			}
+		}
+	}
+	return m
+}
+
 // Same reports whether a and b have the same JSON encoding.
 func Same[T any](a, b T) bool {
 	rawA, errA := json.Marshal(a)

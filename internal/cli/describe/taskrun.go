@@ -278,7 +278,7 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event)
 		return Running, t.waitsFor(logs.RoutineWait, "being cancelled")
 	case t.Reason == string(crds.TaskRunReasonToBeRetried):
 		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)
-	case strings.HasPrefix(t.Message, `node "`), // the node is not ready, so the pod's status is out of date
+	case strings.HasPrefix(t.Message, `node "`), // the pod's status may be out of date
 		strings.HasPrefix(t.Message, `"workspace-push" is retrying`):
 		return Running, t.waitsFor(logs.ShortWait, t.Message)
 	case strings.HasPrefix(t.Message, "saving the workspace files"):

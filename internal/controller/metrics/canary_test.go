@@ -73,6 +73,7 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 				Known:       runs.Known,
 				Pod:         indexer.Read[corev1.Pod](pods).Get,
 				KnownPod:    pods.Known,
+				PodsVersion: pods.ResourceVersion,
 				LimitRanges: func(string) ([]corev1.LimitRange, error) { return nil, nil },
 				ServiceAccount: func(types.NamespacedName) (corev1.ServiceAccount, bool, error) {
 					return corev1.ServiceAccount{Name: "default", Secrets: []corev1.ObjectReference{{Name: "git"}}}, true, nil

@@ -51,7 +51,6 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
 	"millrace/test/util/reconciletest"
 	"millrace/test/util/transcript"
@@ -61,7 +60,6 @@ func (h *harness) addCommands() {
 	h.Topics = append(h.Topics, "decodes", "plans", "done")
 	maps.Copy(h.Commands, map[string]reconciletest.Handler{
 		"complete":    {Run: h.doComplete, Options: []string{"reason", "steps"}, TakesInput: true},
-		"pod":         {Run: h.doPod},
 		"start":       {Run: h.doStart},
 		"finish":      {Run: h.doFinish, Options: []string{"failing", "writing"}, Reconciles: true},
 		"copy":        {Run: h.doCopy, TakesInput: true},
@@ -99,28 +97,6 @@ func (h *harness) setStepTimes(name, start, end string) error {
 		Terminated: &corev1.ContainerStateTerminated{StartedAt: at(start), FinishedAt: at(end)}}
 	status := crds.TaskRunStatus{StartTime: &h.taskRun(name).CreationTimestamp, CompletionTime: new(metav1.Now()), Steps: []crds.StepState{step}}
 	return h.Patch(crds.KindTaskRun, name, `{"status":`+text(status)+`}`)
-}
-
-func (h *harness) doPod(c transcript.Command) (err error) {
-	state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
-	if c.Has("finished") {
-		state = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
-	}
-	for _, name := range slices.DeleteFunc(c.Words(), func(word string) bool { return word == "finished" }) {
-		run := h.taskRun(name)
-		pod := corev1.Pod{
-			APIVersion: "v1", Kind: "Pod",
-			Name: layout.PodName(run), OwnerReferences: []metav1.OwnerReference{layout.Owner(run)},
-			Spec:   corev1.PodSpec{NodeName: "node", Containers: []corev1.Container{{Name: "step-s"}}},
-			Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "step-s", State: state}}},
-		}
-		if slices.Contains(h.Names("Pod"), pod.Name) {
-			err = errors.Join(err, h.Patch("Pod", pod.Name, text(pod)))
-		} else {
-			h.Do("apply\n" + text(pod))
-		}
-	}
-	return err
 }
 
 // complete sets a child's condition, and merges the YAML in fields into its status.

@@ -86,8 +86,8 @@ func (p *Pass) performLookups(ctx context.Context, next planner.Plan) (replan bo
 		return p.rereadRunFromAPIServer(ctx)
 	}
 	switch lookup := next.Lookup.(type) {
-	case planner.ReadProgress:
-		return true, result, p.readProgress(ctx, lookup)
+	case planner.ReadFinishTimes:
+		return true, result, p.readFinishTimes(ctx, lookup)
 	case Action:
 		_, err = lookup.Perform(ctx, p)
 		return true, result, err

@@ -9,7 +9,6 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/pipelinerun/dag"
-	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/runwarning"
 )
@@ -24,7 +23,6 @@ type runRecord struct {
 	deletion         *runclient.Deletion
 	warned           types.UID       // the run that warnings belongs to
 	warnings         runwarning.List // see Pass.Warn; each status write adds those that the run lacks
-	overdue          planner.Overdue // not stored in the run, because it describes this process's view of the API server
 }
 
 // A decodedRun avoids decoding a large PipelineRun again each time a child completes.
@@ -58,7 +56,7 @@ func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	use(record)
 	switch {
 	case record.decoded == nil && !record.hasControls && len(record.unrecorded) == 0 && record.completedVersion == "" && record.deletion == nil &&
-		record.overdue == planner.Overdue{} && len(record.warnings) == 0:
+		len(record.warnings) == 0:
 		delete(s.records, key)
 	case s.records == nil:
 		s.records = map[types.NamespacedName]*runRecord{key: record}
@@ -106,7 +104,7 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 		record.dropRecordedChildren(p.Run)
 		record.decoded, record.hasControls = decoded, scheduling.FailFast || scheduling.HasLimits()
 		if decoded == nil {
-			record.overdue, record.warnings = planner.Overdue{}, nil
+			record.warnings = nil
 		}
 	})
 }

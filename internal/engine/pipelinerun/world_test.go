@@ -124,10 +124,10 @@ func (w *world) answer(o *planner.Observation, p planner.Plan) {
 	for _, name := range p.Missing {
 		o.Gone[name] = w.deleted[name]
 	}
-	if _, ok := p.Lookup.(planner.ReadProgress); ok { // a world has no steps
-		o.Progress = map[planner.ProgressKey]planner.Progress{}
+	if _, ok := p.Lookup.(planner.ReadFinishTimes); ok { // a world has no steps
+		o.Finished = map[dag.ChildID]time.Time{}
 		for _, c := range o.Children {
-			o.Progress[planner.ProgressKeyOf(c)] = planner.Progress{}
+			o.Finished[c.ID()] = time.Time{}
 		}
 	}
 	if len(p.Kinds) > 0 {

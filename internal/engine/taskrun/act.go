@@ -66,6 +66,8 @@ func (p *Pass) perform(ctx context.Context, action planner.Action) (replan bool,
 			return replan, err
 		}
 		return p.createPod(ctx, a.Pod)
+	case planner.TryPod:
+		return p.tryPod(ctx, a.Pod)
 	case planner.MarkPodReady:
 		return false, p.releasePod(ctx, a)
 	case planner.RefreshPod:
@@ -105,7 +107,7 @@ func describeAction(action planner.Action) string {
 		return "patch metadata of TaskRun"
 	case planner.PatchStatus:
 		return "patch status of TaskRun"
-	case planner.CreatePod:
+	case planner.CreatePod, planner.TryPod:
 		return "create pod"
 	case planner.CreateClaim:
 		return "create PersistentVolumeClaim"
@@ -152,7 +154,7 @@ func (p *Pass) refreshPod(ctx context.Context) (replan bool, result reconcile.Re
 	return true, result, nil
 }
 
-// RereadPod reads the pod from the API server after a failed write, and records whether it has started.
+// RereadPod reads the pod from the API server after a failed write.
 func (p *Pass) RereadPod(ctx context.Context) error {
 	if err := p.readPod(ctx); err != nil {
 		return err
@@ -191,6 +193,9 @@ func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) erro
 	if beside.RejectsStartTime(p.Run) {
 		sent.StartTime = nil
 	}
+	if next := submissionOf(p.Run, sent); next.version != "" && next != submissionOf(p.Run, p.Run.Status) {
+		p.store.updateActiveState(p.Key, func(a *activeRun) { a.unused = next }) // even if the response is lost
+	}
 	version, err := p.writeStatus(ctx, sent)
 	if beside.IsUnknownField(p.Run, err) {
 		sent.RetriesStatus = beside.WithoutUnknownFields(sent.RetriesStatus)
@@ -202,6 +207,7 @@ func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) erro
 	before := *p.Run
 	p.Run.ResourceVersion = version
 	p.Run.Status = action.Status
+	p.SyncMemory()
 	p.r.runClient.WarningsWritten(p.Run, before.Status.Annotations, p.Run.Status.Annotations)
 	p.r.runClient.StatusWritten(p.Key, &before, p.Run, before.Status.Conditions)
 	p.r.traceFailedAttempt(p.Key, before.Status, p.Run.Status)
@@ -216,30 +222,41 @@ func (p *Pass) writeStatus(ctx context.Context, newStatus crds.TaskRunStatus) (v
 	return p.API.PatchTaskRunStatus(ctx, p.Key, patch)
 }
 
-// createPod creates the pod, and records any rejection for the next plan. After a rejection it
-// checks whether the pod already exists, because the API server runs admission before it detects a
-// duplicate name.
 func (p *Pass) createPod(ctx context.Context, pod *corev1.Pod) (replan bool, err error) {
-	// Do not run the steps twice: a pod may have started and been deleted during this reconcile.
-	p.SyncMemory()
-	if p.StartObserved {
-		return true, nil
-	}
 	if err := p.CheckStillActive(); err != nil {
 		return false, err
 	}
-	created, err := p.submitPod(ctx, pod)
+	var created *corev1.Pod
+	err = p.Submit(func() (err error) {
+		created, err = p.submitPod(ctx, pod)
+		return err
+	})
+	if err != nil {
+		return p.podNotCreated(ctx, pod, err)
+	}
+	p.WrotePod(created.ResourceVersion)
+	p.Pod = created
+	if p.imageVolumeErr != nil {
+		p.fallBackToInitContainer(ctx, planner.FallBack{Because: p.imageVolumeErr.Error()})
+	}
+	if status.NeedsReadyAnnotation(created) {
+		return false, p.markPodReady(ctx, created.Name, created.UID)
+	}
+	return false, nil
+}
+
+func (p *Pass) tryPod(ctx context.Context, pod *corev1.Pod) (replan bool, err error) {
+	if err := p.API.TryPod(ctx, pod); err != nil {
+		return p.podNotCreated(ctx, pod, err)
+	}
+	p.PodAdmitted = true
+	return true, nil
+}
+
+// podNotCreated records a rejection for the next plan. It first checks whether the pod already exists, because the API server runs
+// admission before it detects a duplicate name.
+func (p *Pass) podNotCreated(ctx context.Context, pod *corev1.Pod, err error) (replan bool, _ error) {
 	switch {
-	case err == nil:
-		p.WrotePod(created.ResourceVersion)
-		p.Pod = created
-		if p.imageVolumeErr != nil {
-			p.fallBackToInitContainer(ctx, planner.FallBack{Because: p.imageVolumeErr.Error()})
-		}
-		if status.NeedsReadyAnnotation(created) {
-			return false, p.markPodReady(ctx, created.Name, created.UID)
-		}
-		return false, nil
 	case apierrors.IsAlreadyExists(err):
 		return true, p.RereadPod(ctx)
 	case call.IsAnswer(err), rejection.WebhookAway(err):

@@ -38,6 +38,11 @@ type Client interface {
 	PatchTaskRunStatus(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
 	// CreatePod returns the pod as the API server stored it.
 	CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error)
+	// TryPod returns the error that CreatePod would return, and stores nothing.
+	TryPod(ctx context.Context, pod *corev1.Pod) error
+	// PodHistory returns the changes of the pods with this name after a resource version, and the version that they reach.
+	// It returns ErrNoHistory if some are unknown.
+	PodHistory(ctx context.Context, key types.NamespacedName, since string) (events []PodEvent, until string, err error)
 	// HasClaim reports whether the PVC exists and is not being deleted.
 	HasClaim(ctx context.Context, key types.NamespacedName) (bool, error)
 	// DeletePod deletes the pod if it has this UID; a missing or replaced pod is not an error. If
@@ -140,6 +145,11 @@ func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod
 		c.disownImmutableFields(ctx, created)
 	}
 	return created, err
+}
+
+// TryPod creates a pod as a dry run.
+func (c *APIClient) TryPod(ctx context.Context, pod *corev1.Pod) error {
+	return c.Core().Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Param("dryRun", metav1.DryRunAll).Body(pod).Do(ctx).Error()
 }
 
 // HasClaim reports whether a PVC exists and is not being deleted.

@@ -2,6 +2,7 @@ package taskrun
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -37,14 +38,6 @@ func (w *world) addCommands() {
 		"pods":      {Run: w.doPods},
 		"memory":    {Run: w.doMemory},
 	})
-}
-
-// play runs a command. It first notes the pod's state, for a later "notify pod-deleted".
-func (w *world) play(command transcript.Command) (string, error) {
-	if pod := w.pod(); pod != nil && pod.Labels[crds.LabelTaskRun] != "" {
-		w.lastPod = pod
-	}
-	return w.Play(command)
 }
 
 func (w *world) doConfig(command transcript.Command) error {
@@ -138,7 +131,9 @@ func (w *world) childRun(result string) *crds.TaskRun {
 func (w *world) doNotify(command transcript.Command) error {
 	switch run := w.run(); command.Word(0) {
 	case "pod-deleted":
-		w.reconciler().PodGone(w.lastPod, true)
+		var pod corev1.Pod
+		fixture.Check(json.Unmarshal(w.LastDeleted("Pod", PodSelector), &pod))
+		w.reconciler().PodGone(&pod, true)
 	case "run-deleted", "run-ended":
 		w.reconciler().Forget(runKey(run), run.UID)
 	default:

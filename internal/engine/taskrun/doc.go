@@ -20,14 +20,15 @@
 //     pod has completed too, the run is no longer decoded.
 //  5. A run fails for errors that its author can fix. It waits for quota and API server outages,
 //     and retries briefly if a missing object may appear. The condition gives the reason.
-//  6. A pod that is deleted before its first step starts is recreated; a later deletion fails the
-//     attempt with PodDeleted. A PVC that an attempt has used is never recreated.
+//  6. A missing pod is recreated only if a fact shows that it ran no step; otherwise the attempt fails
+//     with PodDeleted. A PVC that an attempt has used is never recreated.
 //  7. A task result that is substituted for $(...) is never expanded again.
 //  8. A run that needs a Windows script or SPIRE fails with an error that names the cause.
 //  9. A one-step run makes five API calls, plus one for inherited labels and one per PVC or Secret.
 //  10. Secret data never appears in a plan, log, event or status.
 //  11. A waiting pod (see package prestart) runs nothing until one patch adopts it. It is
 //     adopted only if its steps then get what an ordinary pod would give them, and otherwise replaced.
+//  12. No timer decides how a pod's steps ended. After a deadline, the kubelet's last report does.
 //
 // In ModeAuto, an unstarted pod may be replaced. The status may skip short-lived step states.
 // Reconcile runs on the calling worker; only image lookups use other goroutines.

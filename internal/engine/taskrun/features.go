@@ -91,7 +91,7 @@ func (p *Pass) WrotePod(version string) { p.r.parts.Gate.Wrote(p.Key, p.r.parts.
 // CheckStillActive returns a Conflict if the run has completed or was deleted since this reconcile read it.
 func (p *Pass) CheckStillActive() error { return p.r.inFlight.Check(p.Key, p.Run.UID) }
 
-// SyncMemory records whether the observed pod has started, and adds what the reconciler remembers to the observation.
+// SyncMemory adds what the reconciler remembers to the observation.
 func (p *Pass) SyncMemory() { p.store.syncObservation(p.Key, p) }
 
 // Keep adds a note to Kept, for this reconcile and for later ones while the run has a pod.

@@ -209,6 +209,10 @@ func (s *story) reconcile(at, say string) {
 
 // recordRequest prints a request and its body, without metadata.resourceVersion.
 func (s *story) recordRequest(r *reconciletest.Request) {
+	if r.DryRun() {
+		fmt.Fprintf(&s.out, "-> %s as a dry run\n", r)
+		return
+	}
 	fmt.Fprintf(&s.out, "-> %s\n", r)
 	if len(r.Body) == 0 {
 		return

@@ -94,6 +94,8 @@ func exitState(container string, started metav1.Time, code string, details []str
 		switch detail {
 		case "signalled":
 			report += `,{"key":"Signalled","value":"true","type":3}`
+		case "uncreated": // the kubelet stopped the pod before it had created the container
+			report, exit.Reason, exit.StartedAt = "", "ContainerStatusUnknown", metav1.Time{}
 		case "killed":
 			report = ""
 		default:

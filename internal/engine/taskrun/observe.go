@@ -16,7 +16,6 @@ import (
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/engine/taskrun/taskspec"
 )
 
 // observe reads the run and its related objects. It leaves Run nil if the run does not exist.
@@ -41,6 +40,9 @@ func (p *Pass) observe(ctx context.Context) error {
 		if err := p.rereadRun(ctx); err != nil || p.Run == nil {
 			return err
 		}
+	}
+	if err := p.observeMissingPod(ctx); err != nil {
+		return err
 	}
 	for _, f := range p.r.features {
 		if f.Observe != nil {
@@ -86,29 +88,18 @@ func (p *Pass) inCreateBackoff(now time.Time) bool {
 
 // SetPod records the pod that has the attempt's pod name, as either Pod or Waiting.
 func (p *Pass) SetPod(pod *corev1.Pod) {
-	p.Pod, p.Waiting, p.PodVanished = pod, nil, false
+	p.Pod, p.Waiting = pod, nil
 	if layout.IsWaiting(pod) {
 		p.Pod, p.Waiting = nil, pod
 	}
 }
 
-// rereadRun reads the run from the API server before its missing pod is recreated. After a
-// controller restart the cached run may be stale, and a new pod could run the steps twice.
+// rereadRun reads the run from the API server if its pod is missing. After a controller restart the cached run may be stale.
 func (p *Pass) rereadRun(ctx context.Context) error {
 	if err := p.observeRun(ctx, true); err != nil || p.Run == nil {
 		return err
 	}
-	if err := p.observePod(ctx, false); err != nil || p.Pod != nil || p.Waiting != nil || p.PodFromServer {
-		return err
-	}
-	if p.store.getActiveState(p.Key).rejectedAttempt == currentAttempt(p.Run) {
-		return nil // this process found no pod before, so it knows of any pod that was created since
-	}
-	// The pod cache may be stale too. If the pod has used a PVC that is now gone, creating the PVC again would hide the loss.
-	if p.Run.Status.Annotations[crds.StatusWorkspaceClaims] == "" && len(taskspec.Claims(p.Run, p.Workspaces)) > 0 {
-		return p.readPod(ctx)
-	}
-	return nil
+	return p.observePod(ctx, false)
 }
 
 func (p *Pass) observePod(ctx context.Context, bypassCache bool) error {
@@ -133,17 +124,6 @@ func (p *Pass) observePod(ctx context.Context, bypassCache bool) error {
 		// pod. Read the pod from the API server, because no watch event may come to correct the
 		// cache.
 	}
-	if bypassCache {
-		// The pod may be gone from the API server, so record now whether its cached copy had
-		// started.
-		if pod, ok, err := p.r.parts.Caches.Pod(key); ok && err == nil {
-			p.r.PodGone(&pod, true)
-			if layout.IsWaiting(&pod) {
-				p.Waiting = &pod
-			}
-			p.PodVanished = metav1.IsControlledBy(&pod, p.Run) // readPod clears this if the pod exists
-		}
-	}
 	return p.readPod(ctx)
 }
 
@@ -158,7 +138,7 @@ func (p *Pass) readPod(ctx context.Context) error {
 	pod, err := p.API.GetPod(ctx, p.Named(layout.PodName(p.Run)))
 	p.PodFromServer = err == nil || apierrors.IsNotFound(err)
 	if apierrors.IsNotFound(err) {
-		p.Waiting, p.PodVanished = nil, p.PodVanished || p.Waiting != nil
+		p.Waiting = nil
 		return nil
 	}
 	if err != nil {

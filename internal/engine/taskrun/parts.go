@@ -50,6 +50,9 @@ type Caches struct {
 	// KnownPod returns the UID and resource version of a pod without decoding it.
 	KnownPod func(types.NamespacedName) (uid types.UID, resourceVersion string, ok bool)
 
+	// PodsVersion returns the resource version that the pod cache has reached.
+	PodsVersion func() string
+
 	StepAction     func(types.NamespacedName) (crds.StepAction, bool, error)
 	LimitRanges    func(namespace string) ([]corev1.LimitRange, error)
 	ServiceAccount func(types.NamespacedName) (corev1.ServiceAccount, bool, error)

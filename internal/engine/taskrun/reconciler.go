@@ -52,8 +52,8 @@ func New(config Config, parts Parts, features []Feature) *Reconciler {
 }
 
 // maxPlansPerReconcile limits how often one reconcile calls the planner. It plans again after each
-// new response: eight plans cover the image lookups, four creates, a pod read and the final write.
-const maxPlansPerReconcile = 8
+// new response: nine plans cover the image lookups, a dry run, four creates, a pod read and the final write.
+const maxPlansPerReconcile = 9
 
 // Reconcile observes a run, and then plans and acts until the run can advance no further. It is safe for concurrent use with
 // different keys. An error means that an API call failed. An invalid run gets a failed condition, not an error.
@@ -61,7 +61,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (r
 	r.inFlight.Begin(key)
 	defer r.inFlight.End(key)
 	uid, version, _ := r.parts.Caches.Known(key)
-	if r.needsNoMoreWork(key, uid, version) {
+	if r.needsNoMoreWork(key, version) {
 		return result, nil
 	}
 	if wait := r.runClient.DeferIfDeleted(key, uid); wait > 0 {

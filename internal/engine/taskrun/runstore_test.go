@@ -1,173 +1,92 @@
 package taskrun
 
 import (
-	"context"
-	"fmt"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/layout"
 )
 
-func startedPod(name string, labels map[string]string, owners ...metav1.OwnerReference) *corev1.Pod {
-	return &corev1.Pod{
-		Namespace: "ci", Name: name, Labels: labels, OwnerReferences: owners,
+// observedAfter returns what a reconcile knows of a run with this submission, after the watch has reported the deletion of its pod.
+func observedAfter(submitted string, final bool, change func(*corev1.Pod)) (*Reconciler, *Pass) {
+	run := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "u1"}
+	run.Status.Annotations = map[string]string{crds.StatusPodSubmitted: submitted}
+	pod := &corev1.Pod{
+		Namespace: "ci", Name: layout.PodName(run), ResourceVersion: "20",
+		Labels: map[string]string{crds.LabelTaskRun: run.Name, crds.LabelTaskRunUID: "u1"}, Annotations: map[string]string{crds.AnnotationReady: crds.ReadyValue},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
-		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
-			{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
-		}},
 	}
+	change(pod)
+	r := &Reconciler{parts: Parts{Caches: Caches{PodsVersion: func() string { return "15" }}}}
+	r.PodGone(pod, final)
+	p := &Pass{Run: run, Key: runKey(run), r: r, store: &r.store}
+	p.SyncMemory()
+	return r, p
 }
 
-func runWithStartedPod(name string) (types.NamespacedName, *crds.TaskRun, *corev1.Pod) {
-	run := &crds.TaskRun{Namespace: "ci", Name: name, UID: types.UID("uid-" + name)}
-	owner := metav1.OwnerReference{Kind: crds.KindTaskRun, Name: name, UID: run.UID, Controller: new(true)}
-	return runKey(run), run, startedPod(layout.PodName(run), nil, owner)
-}
-
-func runLabels(name, uid string) map[string]string {
-	return map[string]string{crds.LabelTaskRun: name, crds.LabelTaskRunUID: uid}
-}
-
-// A standby replica handles watch events but does not reconcile. It must record that a deleted pod had started, so that the steps
-// do not run again after a failover. It must free the record when the run completes.
-func TestStandbyReplicaRemembersThatADeletedPodHadStarted(t *testing.T) {
-	key, run, pod := runWithStartedPod("build")
-	var r Reconciler
-	r.PodGone(pod, true)
-	o := &Pass{Run: run}
-	if r.store.syncObservation(key, o); !o.StartObserved {
-		t.Error("StartObserved = false, want true")
+func TestOnlyTheLastStateOfADeletedPodRulesOutItsStart(t *testing.T) {
+	stepIs := func(phase corev1.PodPhase, state corev1.ContainerState) func(*corev1.Pod) {
+		return func(pod *corev1.Pod) {
+			pod.Spec.NodeName, pod.Status.Phase = "node-1", phase
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-a", State: state}}
+		}
 	}
-	r.Forget(key, run.UID)
-	if len(r.store.records) != 0 {
-		t.Errorf("a run that has ended is remembered: %v", r.store.records)
+	unscheduled := func(*corev1.Pod) {}
+	waiting := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{}}
+	neverCreated := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "ContainerStatusUnknown"}}
+	collected := func(pod *corev1.Pod) {
+		stepIs(corev1.PodFailed, waiting)(pod)
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: "DeletionByPodGC"}}
 	}
-}
-
-// The TaskRun cache can lag behind the pod cache, so a pod's start is recorded even if its run is not cached yet.
-// The number of such records is bounded.
-func TestPodStartIsRecordedBeforeItsRunReachesTheCache(t *testing.T) {
-	var r Reconciler
-	late, lateRun, latePod := runWithStartedPod("late")
-	_, _, gone := runWithStartedPod("gone")
-	r.PodGone(gone, false)
-	r.PodGone(latePod, false)
-	r.store.syncObservation(late, &Pass{}) // a reconcile that finds no run must keep the record
-	o := &Pass{Run: lateRun}
-	if r.store.syncObservation(late, o); !o.StartObserved {
-		t.Error("StartObserved = false, want true")
-	}
-	for i := range maxUncachedRuns {
-		_, _, pod := runWithStartedPod(fmt.Sprint(i))
-		r.PodGone(pod, false)
-	}
-	if n := len(r.store.records); n > maxUncachedRuns+1 {
-		t.Errorf("%d records exceed the limit on uncached runs", n)
-	}
-	if r.store.syncObservation(late, o); !o.StartObserved {
-		t.Error("the record of a cached run was evicted")
-	}
-	if _, seen := r.store.records[types.NamespacedName{Namespace: "ci", Name: "gone"}]; seen {
-		t.Error("the oldest record of an uncached run was not evicted")
-	}
-}
-
-// The reconciler records that a deleted pod had started, even if its TaskRun is not in the cache. maxUncachedRuns limits the number of such records.
-func TestLeastRecentlyRecordedPodStartIsForgottenFirstWhenTheStoreIsFull(t *testing.T) {
-	pod := func(name string) *corev1.Pod { return startedPod(name, runLabels(name, "uid-"+name)) }
-	var r Reconciler
-	key := types.NamespacedName{Namespace: "ci", Name: "again"}
-	r.PodGone(pod("again"), false)
-	r.PodGone(pod("0"), false)
-	r.store.syncObservation(key,
-		&Pass{Run: &crds.TaskRun{Namespace: "ci", Name: "again", UID: "uid-again"}})
-	r.PodGone(pod("again"), false)
-	for i := range maxUncachedRuns { // run "0" is already recorded, and the last iteration evicts it
-		r.PodGone(pod(fmt.Sprint(i)), false)
-	}
-	if _, seen := r.store.records[key]; !seen || len(r.store.records) != maxUncachedRuns {
-		t.Errorf("it stays: %t, and %d are remembered", seen, len(r.store.records))
-	}
-	r.PodGone(pod("one more"), false)
-	if _, seen := r.store.records[key]; seen || len(r.store.records) != maxUncachedRuns {
-		t.Errorf("it is still there: %t, and %d are remembered", seen, len(r.store.records))
-	}
-}
-
-// The API server no longer has the pod, but the stale cache shows that the pod started before it was deleted.
-// The reconciler must record that start, or it would run the steps again.
-func TestReconcilerLearnsFromTheCacheThatADeletedPodHadStarted(t *testing.T) {
-	key, run, cached := runWithStartedPod("build")
-	r := New(Config{}, Parts{
-		Client: podless{},
-		Caches: Caches{Pod: func(types.NamespacedName) (corev1.Pod, bool, error) { return *cached, true, nil }},
-	}, nil)
-	o := passFor(r, run)
-	if err := o.observePod(t.Context(), true); err != nil || o.Pod != nil {
-		t.Fatalf("observed %v: %v", o.Pod, err)
-	}
-	if r.store.syncObservation(key, o); !o.StartObserved {
-		t.Error("StartObserved = false, so the pod would be recreated")
-	}
-}
-
-func TestLateWatchEventsDoNotEraseTheRecordOfAPodStart(t *testing.T) {
-	run := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "new"}
-	run.Status.RetriesStatus = make([]crds.TaskRunStatus, 1)
-	old := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "old", ResourceVersion: "7"}
-	old.Status.Conditions = crds.Conditions{{Type: crds.ConditionSucceeded, Status: corev1.ConditionTrue}}
-	key := runKey(run)
-	for name, event := range map[string]func(*Reconciler){
-		"old run deleted": func(r *Reconciler) { r.Forget(key, old.UID) },
-		"old run reconciled": func(r *Reconciler) {
-			r.store.syncObservation(key, &Pass{Run: old})
-		},
-		"old run settled": func(r *Reconciler) {
-			r.store.markFinished(key, &Pass{Run: old})
-		},
-		"old run's pod deleted":   func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "old")), false) },
-		"earlier attempt deleted": func(r *Reconciler) { r.PodGone(startedPod("build-pod", runLabels("build", "new")), true) },
+	for name, c := range map[string]struct {
+		submitted   string
+		final       bool
+		pod         func(*corev1.Pod)
+		wantStarted bool
+	}{
+		"never scheduled":                      {"10", true, unscheduled, false},
+		"ended by its kubelet before it began": {"10", true, stepIs(corev1.PodFailed, neverCreated), false},
+		"the watch missed the deletion":        {"10", false, unscheduled, true},
+		"the pod of an earlier submission":     {"20", true, unscheduled, true},
+		"deleted by force":                     {"10", true, stepIs(corev1.PodPending, waiting), true},
+		"collected from a lost node":           {"10", true, collected, true},
+		"ended between two init containers":    {"10", true, stepIs(corev1.PodFailed, waiting), false},
 	} {
-		var r Reconciler
-		r.PodGone(startedPod("build-pod-retry1", runLabels("build", "new")), false)
-		event(&r)
-		o := &Pass{Run: run}
-		if r.store.syncObservation(key, o); !o.StartObserved {
-			t.Errorf("%s: the started attempt would run again", name)
+		if _, p := observedAfter(c.submitted, c.final, c.pod); p.AttemptStarted() != c.wantStarted {
+			t.Errorf("%s: AttemptStarted() = %t, want %t", name, p.AttemptStarted(), c.wantStarted)
 		}
 	}
 }
 
-// podless is a Client whose GetPod always returns NotFound.
-type podless struct{ Client }
+func TestNextSubmissionIsLaterThanTheDeletedPod(t *testing.T) {
+	if _, p := observedAfter("10", true, func(*corev1.Pod) {}); p.PodsVersion != "20" {
+		t.Errorf("PodsVersion = %q, want 20, the version of the deletion", p.PodsVersion)
+	}
+}
 
-func (podless) GetPod(_ context.Context, key types.NamespacedName) (*corev1.Pod, error) {
-	return nil, apierrors.NewNotFound(corev1.Resource("pods"), key.Name)
+// A standby replica handles watch events but does not reconcile, so only the run's completion frees its record.
+func TestDeletedPodIsForgottenWhenItsRunCompletes(t *testing.T) {
+	r, p := observedAfter("10", true, func(*corev1.Pod) {})
+	if r.Forget(p.Key, p.Run.UID); len(r.store.records) != 0 {
+		t.Errorf("a run that has ended is remembered: %v", r.store.records)
+	}
 }
 
 // A user changes the pod's owner reference. The pod's labels still identify the run whose step it started.
 func TestStartIsRecordedForPodWithoutOwner(t *testing.T) {
-	run := &crds.TaskRun{Namespace: "ci", Name: "build", UID: "u1"}
 	for what, owners := range map[string][]metav1.OwnerReference{
 		"no owner":      nil,
-		"another owner": {{Kind: crds.KindTaskRun, Name: run.Name, UID: "u9", Controller: new(true)}},
+		"another owner": {{Kind: crds.KindTaskRun, Name: "build", UID: "u9", Controller: new(true)}},
 	} {
-		pod := startedPod(layout.PodName(run), runLabels(run.Name, string(run.UID)), owners...)
-		var seen, gone Reconciler
-		key := types.NamespacedName{Namespace: run.Namespace, Name: run.Name}
-		seen.store.syncObservation(key, &Pass{Run: run, Pod: pod})
-		gone.PodGone(pod, true)
-		for how, r := range map[string]*Reconciler{"a reconcile": &seen, "a delete event": &gone} {
-			o := &Pass{Run: run}
-			if r.store.syncObservation(key, o); !o.StartObserved {
-				t.Errorf("%s: StartObserved = false after %s, want true", what, how)
-			}
+		_, p := observedAfter("10", true, func(pod *corev1.Pod) {
+			pod.OwnerReferences = owners
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "step-a", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+		})
+		if p.DeletedPod == nil || !p.AttemptStarted() {
+			t.Errorf("%s: got the deleted pod %v and AttemptStarted() = %t, want a started pod", what, p.DeletedPod, p.AttemptStarted())
 		}
 	}
 }

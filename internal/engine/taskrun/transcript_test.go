@@ -16,7 +16,7 @@ import (
 func TestTranscripts(t *testing.T) {
 	transcript.Run(t, "testdata/transcripts/*.txt", func(t *testing.T) transcript.Player {
 		t.Helper()
-		return newWorld(t).play
+		return newWorld(t).Play
 	})
 }
 

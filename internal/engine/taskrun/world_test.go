@@ -44,7 +44,6 @@ type world struct {
 
 	log           string // of every container
 	podsCreated   int
-	lastPod       *corev1.Pod   // the last state of the run's pod that a watch could have seen
 	predicted     *crds.TaskRun // the TaskRun that was passed to the transcript command "prestart"
 	interruptions []interruption
 }
@@ -147,6 +146,7 @@ func (w *world) newCaches() Caches {
 	}
 	return Caches{
 		Known:       runs.Known,
+		PodsVersion: func() string { return cmp.Or(pods.ResourceVersion(), "1") },
 		Head:        indexer.Read[Head](runs).Get,
 		Task:        indexer.Read[crds.Task](w.NewCache(crds.KindTask)).Get,
 		StepAction:  indexer.Read[crds.StepAction](w.NewCache(crds.KindStepAction)).Get,
@@ -241,7 +241,7 @@ func (w *world) createPod(r *reconciletest.Request) ([]byte, error) {
 	admitted := *r
 	admitted.Body = fixture.Must(json.Marshal(pod))
 	stored, err := w.Serve(&admitted)
-	if err == nil {
+	if err == nil && !r.DryRun() {
 		w.podsCreated++
 	}
 	return stored, err
@@ -253,6 +253,8 @@ func describePodWrite(r *reconciletest.Request) string {
 	switch {
 	case r.Kind != "Pod":
 		return ""
+	case r.DryRun():
+		return "as a dry run"
 	case r.Verb == "patch" && has("ownerReferences"):
 		return "adopt it"
 	case r.Verb == "patch" && has("activeDeadlineSeconds"):

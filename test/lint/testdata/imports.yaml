@@ -156,7 +156,7 @@ internal/engine/taskrun: [crds, indexer, internal/api/defaulting, internal/api/v
   internal/engine/retrywait, internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
   internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables,
   internal/network/imagelookup, internal/network/registry, internal/runwarning, reconcile, reconcile/call, test/util/fixture, test/util/golden,
-  test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts]
+  test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts, wire]
 internal/engine/taskrun/failure: [crds]
 internal/engine/taskrun/layout: [crds, internal/engine/childname]
 internal/engine/taskrun/planner: [crds, internal/base/collect, internal/base/notes, internal/engine/controls, internal/engine/describe, internal/engine/frozen,

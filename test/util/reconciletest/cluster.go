@@ -78,6 +78,7 @@ func New(tb testing.TB, kind string, newReconciler func() Reconciler) *Cluster {
 		"get":       {Run: c.doGet},
 		"fail":      {Run: c.doFail, Options: []string{"error", "skip"}, TakesInput: true},
 		"restart":   {Run: func(transcript.Command) error { c.Restart(); return nil }},
+		"compact":   {Run: func(transcript.Command) error { c.compacted = c.version; return nil }},
 		"cache":     {Run: c.doCache},
 	}
 	return c

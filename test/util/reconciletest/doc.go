@@ -38,6 +38,7 @@
 //	                      "reconcile show=requests" prints it. The input, if any, is the error's message.
 //	fail none             Stops failing requests.
 //	restart               Replaces the reconciler, which loses its memory. The caches stay as they are.
+//	compact               Drops the API server's history, so that no watch can replay it.
 //	cache pause           Holds back watch events, so that the caches become stale.
 //	cache forget KIND NAME
 //	                      Pauses the caches, and removes an object from them as if they had never seen it.

@@ -21,7 +21,7 @@ import (
 
 // A Request is an API request and its outcome.
 type Request struct {
-	Verb                    string // get, list, create, patch or delete
+	Verb                    string // get, list, watch, create, patch or delete
 	Kind, Subresource, Name string
 	Resource                schema.GroupResource
 	Query                   url.Values
@@ -36,6 +36,9 @@ type Request struct {
 func (r *Request) String() string {
 	return strings.TrimSpace(r.Verb + " " + path.Join(strings.ToLower(r.Kind), r.Subresource) + " " + r.Name)
 }
+
+// DryRun reports whether the request must store nothing.
+func (r *Request) DryRun() bool { return r.Query.Has("dryRun") }
 
 // typeOfKind returns the Go type for a kind or resource name, matched case-insensitively. The returned type's Name is the Kubernetes kind.
 func typeOfKind(word string) (reflect.Type, error) {
@@ -102,6 +105,8 @@ func parseRequest(in *http.Request) (*Request, error) {
 	r.Body, err = readBody(in)
 	if in.Method == http.MethodPost {
 		r.Verb, r.Name = "create", decode(r.Body).GetName()
+	} else if r.Query.Has("watch") {
+		r.Verb = "watch"
 	} else if r.Name == "" {
 		r.Verb = "list"
 	}

@@ -28,17 +28,19 @@ import (
 const Namespace = metav1.NamespaceDefault
 
 // A Server is an in-memory API server. It checks preconditions, and neither validates nor defaults objects.
-// It is not safe for concurrent use. Tests that need watches use the simulation's API server.
+// It is not safe for concurrent use. A watch only replays the past; tests that need more use the simulation's API server.
 type Server struct {
 	// Respond answers each request. A test can wrap this function to simulate an admission webhook or a subresource.
 	Respond func(*Request) ([]byte, error)
 	// Requests holds every request so far.
 	Requests []*Request
 
-	objects map[string]map[string][]byte // JSON, by kind and name
-	version int                          // the latest resourceVersion
-	created int
-	onEvent func(kind string, event watch.EventType, object []byte)
+	objects   map[string]map[string][]byte // JSON, by kind and name
+	version   int                          // the latest resourceVersion
+	created   int
+	history   []event
+	compacted int // the oldest resourceVersion from which a watch can start
+	onEvent   func(kind string, event watch.EventType, object []byte)
 }
 
 // Object returns an object as JSON, or nil if it does not exist.
@@ -49,10 +51,12 @@ func (s *Server) Names(kind string) []string { return slices.Sorted(maps.Keys(s.
 
 // Remove deletes an object at once, even if it has finalizers.
 func (s *Server) Remove(kind, name string) {
-	object := s.objects[kind][name]
+	object := decode(s.objects[kind][name])
 	delete(s.objects[kind], name)
 	s.version++
-	s.onEvent(kind, watch.Deleted, object)
+	object.SetResourceVersion(strconv.Itoa(s.version))
+	raw, _ := json.Marshal(object.Object) // it was decoded from JSON
+	s.publish(kind, watch.Deleted, raw)
 }
 
 // put stores an object under a new resourceVersion.
@@ -63,15 +67,15 @@ func (s *Server) put(kind string, object *unstructured.Unstructured) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
-	event := watch.Modified
+	change := watch.Modified
 	if s.Object(kind, object.GetName()) == nil {
-		event = watch.Added
+		change = watch.Added
 	}
 	if s.objects[kind] == nil {
 		s.objects[kind] = map[string][]byte{}
 	}
 	s.objects[kind][object.GetName()] = raw
-	s.onEvent(kind, event, raw)
+	s.publish(kind, change, raw)
 	return raw, nil
 }
 
@@ -81,6 +85,10 @@ func (s *Server) Serve(r *Request) ([]byte, error) {
 	switch {
 	case r.Verb == "list":
 		return s.list(r)
+	case r.Verb == "watch":
+		return s.replay(r)
+	case r.Verb == "create" && stored == nil && r.DryRun():
+		return r.Body, nil
 	case r.Verb == "create" && stored == nil:
 		return s.create(r)
 	case r.Verb == "create":
@@ -107,7 +115,7 @@ func (s *Server) list(r *Request) ([]byte, error) {
 			items = append(items, raw)
 		}
 	}
-	return json.Marshal(map[string]any{"kind": r.Kind + "List", "items": items})
+	return json.Marshal(map[string]any{"kind": r.Kind + "List", "metadata": map[string]string{"resourceVersion": strconv.Itoa(s.version)}, "items": items})
 }
 
 // create stores a new object. If the object already has a UID or creationTimestamp, create keeps it, so that a test can choose those values.

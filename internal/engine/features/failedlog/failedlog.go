@@ -74,6 +74,9 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 // withLogs returns the final status with the logs, or else the action that reads one of them.
 func (k keeper) withLogs(pl *planner.Planner, final crds.TaskRunStatus) (crds.TaskRunStatus, *readTail) {
 	step, sidecar := keptlog.Log{Container: failedContainer(pl.Pod)}, keptlog.Log{Container: crashedSidecar(pl.Pod)}
+	if pl.State == planner.Stopping {
+		step.Container = failedContainer(status.BeforeStop(pl.Pod))
+	}
 	if sidecar.Container != "" && !k.sidecarsLackSecrets(pl.Run, pl.Pod) {
 		final = withWarning(final, "the log of "+sidecar.Container+" could show the task's secrets; read it with kubectl logs before the pod is deleted")
 		sidecar.Container = ""

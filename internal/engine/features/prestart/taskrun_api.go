@@ -130,12 +130,15 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 	if err != nil {
 		return false, fmt.Errorf("encode patch: %w", err)
 	}
-	adopted, err := p.API.PatchPod(ctx, p.Named(a.Name), patch)
+	var adopted *corev1.Pod
+	err = p.Submit(func() (err error) {
+		adopted, err = p.API.PatchPod(ctx, p.Named(a.Name), patch)
+		return err
+	})
 	switch {
 	case err == nil:
 		p.WrotePod(adopted.ResourceVersion)
 		p.SetPod(adopted)
-		p.SyncMemory() // the steps may start now, so record that they must not run again
 		return false, nil
 	case call.UnlessGone(err) == nil:
 	case call.IsAnswer(err), rejection.WebhookAway(err):

@@ -1,7 +1,6 @@
 package registryworkspaces
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
@@ -42,12 +41,29 @@ func registryFilesOf(pl *planner.Planner, spec *crds.TaskSpec) (files registryFi
 	return files
 }
 
+// commandsRan reports whether the attempt's steps are known to have run.
+func commandsRan(o *planner.Observation) bool {
+	pod := o.DeletedPod
+	if o.OwnsPod() {
+		pod = o.Pod
+	}
+	switch stopped := planner.StoppedAttemptOf(o.Run); {
+	case stopped != nil: // the stop has also ended the containers that were waiting
+		return stopped.CommandsRan || pod != nil && status.AllStepsStarted(pod) && !status.StepsAreBlocked(pod)
+	case pod == nil:
+		return status.StepsStarted(o.Run.Status.Steps)
+	default:
+		return (status.PodStarted(pod) || status.StepsStarted(o.Run.Status.Steps)) && !status.StepsAreBlocked(pod)
+	}
+}
+
 // commandsMayHaveRun reports whether the attempt's steps may have changed their workspaces.
 func commandsMayHaveRun(o *planner.Observation) bool {
 	if !o.OwnsPod() {
 		return o.AttemptStarted() || o.PodMayRunSteps()
 	}
-	return o.NodeProblem() != "" || (status.PodStarted(o.Pod) || o.AttemptStarted()) && !status.StepsAreBlocked(o.Pod)
+	endedByCollector := status.HasFinalPhase(o.Pod) && !status.PodStarted(o.Pod) && !status.NeverStarted(o.Pod)
+	return commandsRan(o) || status.MayBeAhead(o.Pod) || endedByCollector
 }
 
 // recordFileOutcome records in the final status of an attempt which workspace files were saved or lost. If the pull or
@@ -58,9 +74,9 @@ func recordFileOutcome(pl *planner.Planner, out *planner.Outcome) {
 	if len(files.Workspaces) == 0 || pl.DecodeErr != nil || planner.HoldsFailedAttempt(pl.Run) {
 		return
 	}
-	ran, transfer := commandsMayHaveRun(&pl.Observation), unfinishedTransfer(&pl.Observation)
-	if stopped := stoppedAttemptOf(pl.Run); stopped != nil {
-		ran, transfer = stopped.ran(cmp.Or(pl.Pod, pl.DeletedPod)), unfinished{Container: stopped.Transfer}
+	transfer := unfinishedTransfer(&pl.Observation)
+	if stopped := planner.StoppedAttemptOf(pl.Run); stopped != nil {
+		transfer = unfinished{Container: stopped.Transfer}
 	}
 	pod, saved, cause := pl.DeletedPod, false, "its pod is gone"
 	if pl.OwnsPod() {
@@ -83,9 +99,9 @@ func recordFileOutcome(pl *planner.Planner, out *planner.Outcome) {
 		condition = status.Failed(transfer.Failed(condition))
 	}
 	switch {
-	case saved && (ran || condition.Status == corev1.ConditionTrue):
+	case saved && (commandsRan(&pl.Observation) || condition.Status == corev1.ConditionTrue):
 		problems.Lost = nil
-	case ran && !saved && len(files.writable) > 0: // this attempt's changes are lost; if no case matches, problems.Lost keeps its earlier value
+	case commandsMayHaveRun(&pl.Observation) && !saved && len(files.writable) > 0: // if no case matches, problems.Lost keeps its earlier value
 		if !strings.Contains(condition.Message, cause) {
 			condition = status.Failed(crds.TaskRunReason(condition.Reason), condition.Message+"; its workspace files were not passed on: "+cause)
 		}
@@ -95,7 +111,6 @@ func recordFileOutcome(pl *planner.Planner, out *planner.Outcome) {
 		problems.Failure = condition.Message
 	}
 	runStatus.Annotations = collect.Merged(runStatus.Annotations, nil)
-	delete(runStatus.Annotations, crds.StatusWorkspaceSaving)
 	if recorded || condition.Status != corev1.ConditionTrue { // if a failed run lacked this annotation, its parent would assume that files were lost
 		runStatus.Annotations[crds.StatusWorkspaceProblems] = problems.String()
 	}

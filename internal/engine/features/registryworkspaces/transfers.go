@@ -111,7 +111,7 @@ func transferOfPod(pod *corev1.Pod) unfinished {
 			Container: layout.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",
 		}
 	}
-	timedOut := pod.Status.Reason == "DeadlineExceeded"
+	timedOut := pod.Status.Reason == status.ReasonDeadlineExceeded
 	if !usedBy(pod) || pod.DeletionTimestamp != nil || pod.Status.Reason != "" && !timedOut || status.HasStopDeadline(pod) ||
 		status.DisruptionTarget(pod) != "" || status.LostContainer(pod) {
 		return unfinished{}
@@ -173,10 +173,4 @@ func pushStarted(pod *corev1.Pod) bool { return pushStatus(pod).State.Running !=
 // maySaveFiles reports whether the push can still succeed if the pod is stopped now.
 func maySaveFiles(pod *corev1.Pod) bool {
 	return savesWhenStopped(pod) && !status.PushDone(pod) && pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed
-}
-
-// mayReportPush reports whether a stopped pod can still report a successful push. A busy kubelet can publish the phase Failed
-// with the containers' earlier states, and their last states afterwards.
-func mayReportPush(pod *corev1.Pod) bool {
-	return maySaveFiles(pod) || savesWhenStopped(pod) && pushStatus(pod).State.Running != nil
 }

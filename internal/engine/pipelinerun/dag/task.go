@@ -212,7 +212,9 @@ func (t *Task) failedState() State {
 // cutShortBy reports whether a timeout cancelled a child of the task, or kept one from starting. The argument identifies
 // the timeout by its skip reason, such as SkippingReasonTasksTimedOut.
 func (t *Task) cutShortBy(timeout crds.SkippingReason) bool {
-	return t.SkipReason == timeout || slices.ContainsFunc(t.Runs, func(r Run) bool { return r.Child != nil && r.Child.TimedOut })
+	return t.SkipReason == timeout || slices.ContainsFunc(t.Runs, func(r Run) bool {
+		return r.Child != nil && r.Child.TimedOut && (!r.Child.Done() || r.Child.WasCancelled()) // otherwise its steps had ended by themselves
+	})
 }
 
 // stopsRun reports whether the task has failed in a way that lets only finally tasks start.

@@ -39,7 +39,7 @@ func (p *Planner) advanceRun() Plan {
 		slices.Sort(missing)
 		return Plan{Why: "recorded children are missing from the cache", Missing: missing}
 	}
-	if p.Run.IsCancelled() {
+	if p.Run.IsCancelled() && !parentTimedOut(p.Run) {
 		return p.cancelAndComplete(p.StatusBuilder().Cancelled(), messageCancelled)
 	}
 	if plan, ok := p.applyDeadlines(); !ok {
@@ -47,6 +47,9 @@ func (p *Planner) advanceRun() Plan {
 	}
 	if plan, ok := p.evaluateTasks(); !ok {
 		return plan
+	}
+	if p.DAG.PipelineTimedOut() && parentTimedOut(p.Run) {
+		return p.cancelAndComplete(p.StatusBuilder().Cancelled(), messageTimedOut)
 	}
 	if p.DAG.PipelineTimedOut() {
 		return p.cancelAndComplete(p.StatusBuilder().PipelineTimedOut(), messageTimedOut)

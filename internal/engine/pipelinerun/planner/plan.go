@@ -28,7 +28,7 @@ type Plan struct {
 
 	Pipelines []types.NamespacedName // nested Pipelines to look up
 	Remote    []RemoteRef            // remote Tasks and Pipelines to resolve
-	Lookup    Action                 // a ReadProgress, or a feature's own lookup
+	Lookup    Action                 // a ReadFinishTimes, or a feature's own lookup
 }
 
 // A RemoteRef is a pipeline task's reference to a Task or Pipeline that a resolver fetches.

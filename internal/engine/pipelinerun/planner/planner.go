@@ -44,9 +44,8 @@ type Observation struct {
 	Rejected       Rejections                      // create requests that the API server rejected in this reconcile
 	Index          *dag.Index                      // optional; reusing it avoids matching the children again
 
-	// These fields are read only after a deadline; see ReadProgress.
-	Progress map[ProgressKey]Progress
-	Overdue  Overdue
+	// Finished says when the steps of completed children finished; zero means unknown. It is read only after a deadline.
+	Finished map[dag.ChildID]time.Time
 
 	// These fields are read only while the run has no status.pipelineSpec.
 	Pipeline    *crds.Pipeline     // the Pipeline that spec.pipelineRef refers to
@@ -219,6 +218,7 @@ func (p *Planner) LoadPipeline(spec *crds.PipelineSpec) *failure.Failure {
 	}
 	p.ChildBuilder = children.NewBuilder(s, &p.Config.Children)
 	expired := runinfo.TimeoutsOf(p.Run, p.Config.DefaultTimeout).Expired(&p.Run.Status, p.Now)
+	expired.Pipeline = expired.Pipeline || parentTimedOut(p.Run)
 	return p.DAG.Load(dag.Input{Scope: s, Expired: expired, Results: p.Results, Gone: p.Gone, Features: p.Config.Tasks})
 }
 

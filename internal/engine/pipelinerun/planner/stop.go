@@ -102,7 +102,7 @@ func cancelStoppedTasks(d *dag.DAG) (plan Plan) {
 }
 
 // cancelAndComplete completes a run that is cancelled or has timed out. As in Tekton, it does not
-// wait for the children. It cancels them before the status write, so that a crash loses no
+// wait for the children that are left. It cancels them before the status write, so that a crash loses no
 // cancellation. Only a feature can make it wait.
 func (p *Planner) cancelAndComplete(f *failure.Failure, childMessage string) Plan {
 	if kinds := p.childKindsToList(); len(kinds) > 0 {

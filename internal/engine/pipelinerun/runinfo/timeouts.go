@@ -52,21 +52,14 @@ func (t Timeouts) Expired(status *crds.PipelineRunStatus, now time.Time) Expired
 	}
 }
 
-// PassedDeadline returns the earliest deadline of a finally task, or of another task, and whether it has passed by now.
-// The other tasks have met their deadline if the finally tasks started before it.
-func (t Timeouts) PassedDeadline(status *crds.PipelineRunStatus, final bool, now time.Time) (deadline time.Time, passed bool) {
-	consider := func(start *metav1.Time, limit time.Duration) {
-		if HasElapsed(start, limit, now) && (!passed || start.Add(limit).Before(deadline)) {
-			deadline, passed = start.Add(limit), true
-		}
+// HasPassed reports whether a deadline of a finally task, or of another task, has passed by now.
+// The other tasks have met a deadline if the finally tasks started before it.
+func (t Timeouts) HasPassed(status *crds.PipelineRunStatus, final bool, now time.Time) bool {
+	if start := status.FinallyStartTime; start != nil && !final {
+		now = start.Time
 	}
-	consider(status.StartTime, t.Pipeline)
-	if final {
-		consider(status.FinallyStartTime, t.Finally)
-		return deadline, passed
-	}
-	consider(status.StartTime, t.Tasks)
-	return deadline, passed && (status.FinallyStartTime == nil || !status.FinallyStartTime.Time.Before(deadline))
+	expired := t.Expired(status, now)
+	return expired.Pipeline || final && expired.Finally || !final && expired.Tasks
 }
 
 // UntilNext returns the time until the next timeout expires, or zero if none will.

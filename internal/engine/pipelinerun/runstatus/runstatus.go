@@ -151,9 +151,8 @@ func (b *Builder) Stopping(message string, children []*dag.Child) crds.PipelineR
 func (b *Builder) interruptedTasks(children []*dag.Child) crds.PipelineRunStatus {
 	status := b.Run.Status
 	status.ChildReferences = b.DAG.AppendReferences(status.ChildReferences)
-	// Tekton completes the run as soon as it times out. If a timed-out child has already completed,
-	// this reconcile is later than that, so do not add skipped tasks.
-	if !slices.ContainsFunc(children, func(c *dag.Child) bool { return c.TimedOut && c.Done() }) {
+	// Tekton completes the run as soon as it times out, so it lists no task that is skipped because the deadline has ended a child.
+	if !slices.ContainsFunc(children, func(c *dag.Child) bool { return c.TimedOut && c.WasCancelled() }) {
 		status.SkippedTasks = b.skippedTasks()
 	}
 	return status

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
 	"millrace/internal/engine/childname"
@@ -96,6 +97,18 @@ func ActiveDeadline(timeout time.Duration) int64 {
 // Owner returns the controller reference for the objects that a run creates.
 func Owner(run *crds.TaskRun) metav1.OwnerReference {
 	return *metav1.NewControllerRef(run, schema.GroupVersionKind{Group: crds.Group, Version: crds.Version, Kind: crds.KindTaskRun})
+}
+
+// RunUID returns the UID of the TaskRun that created or adopted a pod, or "". It prefers the label, because a pod that
+// lost its owner reference may still have started the run's steps.
+func RunUID(pod *corev1.Pod) types.UID {
+	if uid := pod.Labels[crds.LabelTaskRunUID]; uid != "" {
+		return types.UID(uid)
+	}
+	if controller := metav1.GetControllerOf(pod); controller != nil && controller.Kind == crds.KindTaskRun {
+		return controller.UID
+	}
+	return ""
 }
 
 // IsStep reports whether the container runs a step.

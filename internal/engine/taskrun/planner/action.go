@@ -25,6 +25,9 @@ type PatchStatus struct{ Status crds.TaskRunStatus }
 // CreatePod creates the attempt's pod, and marks it ready if it has no sidecar to wait for.
 type CreatePod struct{ Pod *corev1.Pod }
 
+// TryPod creates the attempt's pod as a dry run.
+type TryPod struct{ Pod *corev1.Pod }
+
 // CreateClaim creates the PVC of a workspace.
 type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 
@@ -62,6 +65,8 @@ func (a PatchStatus) String() string   { return describe.StatusPatch(a.Status.Co
 func (a CreatePod) String() string {
 	return fmt.Sprintf("create pod %s with %d containers", a.Pod.Name, len(a.Pod.Spec.Containers))
 }
+
+func (a TryPod) String() string { return "create pod " + a.Pod.Name + " as a dry run" }
 
 func (a CreateRequest) String() string { return "create ResolutionRequest " + a.Request.Name }
 

@@ -73,7 +73,7 @@ const claimCheckInterval = 15 * time.Second
 // attempt if one is gone. The scheduler's message is not enough, because its cache may be stale.
 func (pl *Planner) checkPendingPodClaims(runStatus crds.TaskRunStatus, p Plan) Plan {
 	if pl.LostClaim != "" {
-		return pl.failUnstartablePod(runStatus, claimLostError(pl.Run, pl.LostClaim))
+		return pl.failUnstartablePod(runStatus, claimLostError(pl.Run, pl.LostClaim), false)
 	}
 	for _, name := range possiblyLostClaims(pl.Pod, pl.Clock, mountedClaims(pl.Pod, createdClaimNames(pl.Run, pl.Config.Task.Workspaces))) {
 		p.Actions = append(p.Actions, FindClaim{name})

@@ -62,7 +62,7 @@ func (c Clock) podCreationTime(pod *corev1.Pod) *metav1.Time {
 	return &created
 }
 
-// TimedOut reports whether the attempt has exceeded its timeout. A pod that completed in time has
+// TimedOut reports whether the attempt has exceeded its timeout, as far as the pod's status shows. A pod that completed in time has
 // not timed out, even if the controller sees its completion late.
 func (c Clock) TimedOut(pod *corev1.Pod) bool {
 	if c.Timeout == 0 {
@@ -89,7 +89,7 @@ func (c Clock) TimedOut(pod *corev1.Pod) bool {
 	}
 	// Finishing exactly at the deadline counts as a timeout, because pod times are in whole
 	// seconds.
-	finished := status.FinishedAt(pod)
+	finished := status.StepsFinishedAt(status.WithContainers(crds.TaskRunStatus{StartTime: c.run.Status.StartTime}, pod).Steps, c.run.Status.StartTime)
 	return finished.IsZero() || !finished.Before(deadline)
 }
 
@@ -97,7 +97,7 @@ func (c Clock) TimedOut(pod *corev1.Pod) bool {
 // activeDeadlineSeconds. That is longer than the run's timeout, so the run has timed out too.
 func exceededPodDeadline(pod *corev1.Pod, limit time.Duration) bool {
 	deadline := pod.Spec.ActiveDeadlineSeconds
-	return pod.Status.Reason == "DeadlineExceeded" && deadline != nil && *deadline == layout.ActiveDeadline(limit) && status.PodFailed(pod)
+	return pod.Status.Reason == status.ReasonDeadlineExceeded && deadline != nil && *deadline == layout.ActiveDeadline(limit) && status.PodFailed(pod)
 }
 
 // UntilTimeout returns the attempt's remaining time, or 0 if it has no deadline.

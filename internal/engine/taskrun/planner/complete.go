@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/layout"
@@ -73,6 +74,7 @@ func (pl *Planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.
 	}
 	runStatus, condition = out.Status, out.Condition
 	runStatus = pl.WithCondition(retrywait.Release(runStatus), condition)
+	runStatus.Annotations = collect.Without(runStatus.Annotations, crds.StatusStoppedAttempt, crds.StatusPodSubmitted)
 	if runStatus.StartTime == nil {
 		runStatus.StartTime = pl.Clock.startTime()
 	}

@@ -75,8 +75,7 @@ func (pl *Planner) askFeatures() (Plan, bool) {
 	if p, ok := pl.firstPlan(func(f *Feature) func(*Planner) (Plan, bool) { return f.Override }); ok {
 		return p, true
 	}
-	looksUnstarted := pl.State == PodLost && pl.Run.Status.TaskSpec == nil // the cached run is stale, so Observe may have held it
-	if pl.State != Unresolved && pl.State != Pending && !looksUnstarted {
+	if pl.State != Unresolved && pl.State != Pending {
 		return Plan{}, false
 	}
 	return pl.firstPlan(func(f *Feature) func(*Planner) (Plan, bool) { return f.Hold })

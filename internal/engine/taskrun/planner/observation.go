@@ -45,6 +45,7 @@ type PodInputs struct {
 	ImageVolume  bool      // the pod should get the entrypoint binary from an image volume
 	PreviousNode string    // the node that the run's coscheduling group used last
 	CreateErr    error     // the error with which the API server rejected a new pod, PVC or ResolutionRequest
+	PodAdmitted  bool      // a TryPod has succeeded
 	NotBefore    time.Time // the earliest time to retry a rejected pod; if it is set, the other inputs were not read
 }
 
@@ -53,13 +54,16 @@ type PodLookup struct {
 	Pod           *corev1.Pod // it may belong to another owner
 	Waiting       *corev1.Pod // a pod for which layout.IsWaiting is true; it is never in Pod, because it runs nothing
 	PodFromServer bool        // Pod was read from the API server; a nil Pod then means that it does not exist
-	PodVanished   bool        // the run's pod, or a waiting one, is still cached but gone from the API server
 	PodUncached   bool        // Pod lacks a label that the cache selects, so it produces no watch events
-	StartObserved bool        // this process saw the attempt's first step start
-	DeletedPod    *corev1.Pod // the last state of the attempt's pod, if it was deleted after layout.PushContainer had succeeded
+	DeletedPod    *corev1.Pod // the last state of the attempt's pod, if it was deleted and that state is known
 	NodeState     string      // the state of the node of Pod or Waiting, such as "is unreachable"; empty if it is ready
 	MayFallBack   bool        // if the image volume fails, the pod may be recreated with an init container
 	LostClaim     string      // a PVC of the pod that FindClaim did not find
+
+	// These fields are about crds.StatusPodSubmitted; see submission.go.
+	StartRuledOut    bool   // the submitted pod was never created, or was deleted without running a step
+	SubmissionUnused bool   // this process wrote the submission, and no pod has been accepted since
+	PodsVersion      string // the value for a new submission
 }
 
 // PodDetails are read when a plan asks for them.
@@ -95,11 +99,6 @@ type Config struct {
 
 // OwnsPod reports whether Pod is controlled by Run.
 func (o *Observation) OwnsPod() bool { return podOwnership(o.Pod, o.Run) == ownedByRun }
-
-// AttemptStarted reports whether a step of the current attempt has started.
-func (o *Observation) AttemptStarted() bool {
-	return o.StartObserved || status.StepsStarted(o.Run.Status.Steps)
-}
 
 // PodHasOtherOwner reports whether Pod is not the run's, and will not go away by itself.
 func (o *Observation) PodHasOtherOwner() bool { return podOwnership(o.Pod, o.Run) == ownedByOther }
@@ -171,12 +170,10 @@ func (e EventCheck) WarningFor(pod types.UID) string {
 	return e.warning
 }
 
-// PodIsLeaving reports whether the attempt must wait because its pod name belongs to a deleted pod. There are two cases:
-//   - A finalizer still holds a waiting pod.
-//   - The pod is gone from the API server but still cached. Only an up-to-date cache shows whether its steps ran.
+// PodIsLeaving reports whether the attempt must wait because a finalizer still holds a deleted waiting pod.
 func (o *Observation) PodIsLeaving() bool {
 	if o.Waiting == nil {
-		return o.PodVanished
+		return false
 	}
 	grace := o.Waiting.DeletionGracePeriodSeconds
 	return o.Waiting.DeletionTimestamp != nil && grace != nil && *grace == 0

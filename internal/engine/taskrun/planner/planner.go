@@ -11,6 +11,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/timing"
 )
@@ -59,6 +60,9 @@ func HasLookups(p Plan) bool {
 // Next returns the next step for a run. It is a pure function and does not modify its arguments.
 func Next(o Observation, now time.Time, c Config) Plan {
 	pl := &Planner{Observation: o, Clock: newClock(o.Run, now, c), Config: c}
+	if o.succeededBeforeDeletion() {
+		pl.Pod, pl.PodFromServer = o.DeletedPod, true
+	}
 	pl.Clock.extension = pl.extraTime()
 	pl.State = pl.state()
 	if pl.State == Unresolved || pl.State == Pending {
@@ -103,6 +107,8 @@ func (pl *Planner) planForState() Plan {
 
 	case Pending:
 		return pl.StayPending(pl.Run.Status)
+	case Stopping:
+		return pl.endStoppedAttempt()
 	case Cancelled, TimedOut:
 		reason, message := pl.StopReason()
 		return pl.StopAttempt(reason, message+previousStatusSuffix(pl.Run.Succeeded()))
@@ -138,6 +144,9 @@ func (pl *Planner) WithCondition(runStatus crds.TaskRunStatus, condition crds.Co
 
 // PatchStatus returns a plan that writes the status if it has changed.
 func (pl *Planner) PatchStatus(why string, runStatus crds.TaskRunStatus) Plan {
+	if status.StepsStarted(runStatus.Steps) {
+		runStatus.Annotations = collect.Without(runStatus.Annotations, crds.StatusPodSubmitted)
+	}
 	runStatus.ObservedGeneration = pl.Run.Status.ObservedGeneration // do not write the status only to update observedGeneration
 	if sameStatus(pl.Run.Status, runStatus) {
 		return Plan{Why: why}

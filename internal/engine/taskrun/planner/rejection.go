@@ -109,7 +109,6 @@ func IsOutage(err error) bool {
 // This is the only case in which an attempt's start time changes.
 func (pl *Planner) awaitQuota(runStatus crds.TaskRunStatus, err error) Plan {
 	runStatus.StartTime = nil
-	runStatus.PodName = ""
 	p := pl.PatchStatus("the pod exceeds the quota", pl.WithCondition(runStatus,
 		status.InProgress(crds.TaskRunReasonExceededResourceQuota, fmt.Sprintf("TaskRun Pod exceeded available resources: %v", err))))
 	p.Requeue = pl.Clock.retryDelay()

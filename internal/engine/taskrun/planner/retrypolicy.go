@@ -74,13 +74,9 @@ func (pl *Planner) CauseOf(failed crds.Condition) controls.Cause {
 	return cause
 }
 
-// decisionWait returns how long to wait before judging a completed pod, if evictions are
-// retried and a step was killed. The kubelet can report the step's exit before the eviction.
-func (r retryPolicy) decisionWait(now time.Time) time.Duration {
-	if !r.Run.IsRetriable() || !r.settings().ListsEviction() {
-		return 0
-	}
-	return status.KilledStepWait(r.Pod, now)
+// dependsOnEviction reports whether a step was killed, and the run is retried if the kubelet goes on to report an eviction.
+func (r retryPolicy) dependsOnEviction() bool {
+	return r.Run.IsRetriable() && r.settings().ListsEviction() && status.KillMayBeEviction(r.Pod)
 }
 
 // retryTime returns when the retry that follows the last of attempts may start, or the zero time

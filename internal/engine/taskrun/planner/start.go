@@ -105,6 +105,7 @@ func (pl *Planner) createNextPod() Plan {
 
 // createPod plans the status write, the PVCs and the pod, in that order.
 func (pl *Planner) createPod(why string, runStatus crds.TaskRunStatus) Plan {
+	runStatus = withoutSubmission(runStatus)
 	for _, f := range pl.Config.Features {
 		if f.Start != nil {
 			if p, ok := f.Start(pl, &runStatus); ok {
@@ -119,6 +120,10 @@ func (pl *Planner) createPod(why string, runStatus crds.TaskRunStatus) Plan {
 	if err != nil {
 		return pl.requeueOrFailAttempt(why, runStatus, err)
 	}
+	try := pl.mustTryPod()
+	if !try {
+		runStatus = pl.withSubmission(runStatus)
+	}
 	p := pl.PatchStatus(why, runStatus)
 	if len(built.MissingImages) > 0 { // write the status before the image lookups, because a registry may be slow
 		p.Images = built.MissingImages
@@ -128,7 +133,11 @@ func (pl *Planner) createPod(why string, runStatus crds.TaskRunStatus) Plan {
 		metav1.SetMetaDataAnnotation(&built.Pod.ObjectMeta, crds.AnnotationCreatedAt, pl.Clock.Now.UTC().Format(time.RFC3339))
 	}
 	pl.Built = &built
-	p.Actions = slices.Concat(p.Actions, ensureClaims(pl.Run, built.Claims), []Action{CreatePod{built.Pod}})
+	var create Action = CreatePod{built.Pod}
+	if try {
+		create = TryPod{built.Pod}
+	}
+	p.Actions = slices.Concat(p.Actions, ensureClaims(pl.Run, built.Claims), []Action{create})
 	p.Requeue = timing.Soonest(pl.Clock.UntilTimeout(runStatus), firstPodEventTimeout)
 	return p
 }

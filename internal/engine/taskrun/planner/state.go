@@ -6,7 +6,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
 )
@@ -22,11 +21,12 @@ const (
 	Done                    // the run has completed
 
 	Pending       // spec.status keeps the run from starting
+	Stopping      // the attempt's pod has been stopped, and its last report ends the attempt
 	Cancelled     // spec.status ends the run
 	TimedOut      // the attempt has exceeded its timeout
 	AttemptFailed // the status holds a failed attempt, until its pod has stopped and its backoff has ended
 	RetryBackoff  // the failed attempt is in retriesStatus, and the next one is not due
-	PodLost       // the attempt's pod was deleted after a step had started
+	PodLost       // the attempt's pod is gone, and may have started a step
 	PodNameTaken  // another owner's pod has the name of the attempt's pod
 	Broken        // the run has a DecodeErr or a StoreErr
 	Ignored       // the run is being deleted, or another controller manages it
@@ -41,7 +41,9 @@ func (pl *Planner) state() State {
 		return Done
 	case pl.DecodeErr != nil, pl.StoreErr != nil:
 		return Broken
-	case run.IsCancelled():
+	case StoppedAttemptOf(run) != nil:
+		return Stopping
+	case run.IsCancelled() && !pl.beatParentDeadline():
 		return Cancelled
 	case HoldsFailedAttempt(run): // the attempt has already failed, so its timeout no longer applies
 		return AttemptFailed
@@ -54,6 +56,11 @@ func (pl *Planner) state() State {
 	default:
 		return pl.podState()
 	}
+}
+
+// beatParentDeadline reports whether the run was cancelled at a deadline of its PipelineRun, although its steps had ended.
+func (pl *Planner) beatParentDeadline() bool {
+	return !pl.isCancelledByUser() && !HoldsFailedAttempt(pl.Run) && pl.OwnsPod() && pl.completedInTime(pl.Pod)
 }
 
 func (o *Observation) podState() State {
@@ -102,13 +109,6 @@ func (pl *Planner) failBrokenRun() Plan {
 	}
 }
 
-func (pl *Planner) failLostPod() Plan {
-	runStatus := pl.Run.Status
-	runStatus.PodName = layout.PodName(pl.Run)
-	return pl.CompleteAttempt(runStatus,
-		status.Failed(crds.TaskRunReasonPodDeleted, fmt.Sprintf("pod %q was deleted before its steps completed", runStatus.PodName)), nil)
-}
-
 // handleForeignPod fails the run, unless the pod that has its pod's name is about to be deleted. It reports
 // a long wait in the run's status, because a finalizer may block the deletion forever.
 func (pl *Planner) handleForeignPod() Plan {
@@ -121,7 +121,11 @@ func (pl *Planner) handleForeignPod() Plan {
 	waited := pl.Clock.Now.Sub(pl.Run.CreationTimestamp.Time)
 	p := Plan{Why: fmt.Sprintf("pod %s belongs to an earlier owner and awaits deletion", pl.Pod.Name)}
 	if waited >= pl.Config.ExplainPendingAfter {
-		p = pl.PatchStatus(p.Why, pl.WithCondition(pl.Run.Status, status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf(
+		runStatus := pl.Run.Status
+		if !pl.AttemptStarted() {
+			runStatus = withoutSubmission(runStatus)
+		}
+		p = pl.PatchStatus(p.Why, pl.WithCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf(
 			"a pod %q that does not belong to this run still exists; the run starts after it is deleted", pl.Pod.Name))))
 	}
 	p.Requeue = timing.Pause(waited)

@@ -10,9 +10,9 @@ import (
 	"millrace/internal/engine/taskrun/status"
 )
 
-// StopAttempt ends a cancelled or timed-out attempt. Only a timeout may be retried. It removes the
-// pod before it writes the status. A crash in between is safe, because the next reconcile finds the
-// run still cancelled or timed out.
+// StopAttempt ends a cancelled or timed-out attempt. Only a timeout may be retried. Unless it waits for the
+// pod's last report, it removes the pod before it writes the status. A crash in between is safe, because the next reconcile
+// finds the run still cancelled or timed out.
 func (pl *Planner) StopAttempt(reason crds.TaskRunReason, message string) Plan {
 	if HoldsFailedAttempt(pl.Run) { // the run is waiting to retry, and the failed attempt's pod has already been stopped
 		runStatus := pl.Run.Status
@@ -34,8 +34,17 @@ func (pl *Planner) StopAttempt(reason crds.TaskRunReason, message string) Plan {
 		return Plan{Why: "the pod to keep has not started, according to the cache", FindPod: true}
 	}
 	runStatus, _ := status.WithResults(pl.StatusForPod(), pl.Pod, pl.ResultsLog)
-	if p, ok := pl.delayedEnd(Outcome{Status: runStatus, Condition: status.Failed(reason, message)}); ok {
+	out := Outcome{Status: runStatus, Condition: status.Failed(reason, message)}
+	if p, ok := pl.delayedEnd(out); ok {
 		return p
+	}
+	if pl.restsOnTimer(reason) {
+		if p, ok := pl.askNode(out); ok {
+			return p
+		}
+		if status.MayBeAhead(pl.Pod) {
+			message += pl.unreportedSuffix()
+		}
 	}
 	p := finish(runStatus, status.Failed(reason, message))
 	if status.NeedsStop(pl.Pod) {
@@ -107,7 +116,7 @@ func (pl *Planner) cleanUpCompletedRun() Plan {
 // StopReason returns Tekton's reason and message for a run that is Cancelled or TimedOut.
 func (pl *Planner) StopReason() (crds.TaskRunReason, string) {
 	reason, message := crds.TaskRunReasonTimedOut, pl.timeoutMessage()
-	if pl.State == Cancelled {
+	if pl.Run.IsCancelled() {
 		reason, message = crds.TaskRunReasonCancelled, strings.TrimSpace(fmt.Sprintf("TaskRun %q was cancelled. %s", pl.Run.Name, pl.Run.Spec.StatusMessage))
 	}
 	if pl.OwnsPod() { // the pod is about to be deleted, and with it the only trace of an injected sidecar

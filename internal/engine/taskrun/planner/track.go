@@ -37,21 +37,16 @@ func (pl *Planner) updateStatusFromPod() Plan {
 		return p
 	case pod.DeletionTimestamp != nil && !status.PodStarted(pod) && !pl.PodFromServer: // a stale cache may show the pod that the running one replaced
 		return Plan{Why: "the steps have started, but the cache has a deleted pod that has not", FindPod: true}
+	case status.IsComplete(pod) && (status.SignalMayBeEviction(pod) || retryPolicyOf(&pl.Observation).dependsOnEviction()):
+		return pl.awaitEvictionReport(runStatus)
 	case status.IsComplete(pod):
-		if wait := status.EvictionWait(pod, pl.Clock.Now); wait > 0 {
-			return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.CapDelayIfPodUncached(wait)}
-		}
-		if wait := retryPolicyOf(&pl.Observation).decisionWait(pl.Clock.Now); wait > 0 {
-			return Plan{Why: "a step was killed, and the retry depends on whether the pod reports an eviction", Requeue: pl.CapDelayIfPodUncached(wait)}
-		}
-		return pl.ReportCompleted(runStatus)
+		return pl.reportOrReplace(runStatus)
 	case pod.DeletionTimestamp != nil:
-		// Write the step states. If the status shows no started step, the deleted pod is recreated.
 		return pl.reportRunning("the pod is being deleted", runStatus)
 	}
 	startErr, failAt := status.StartFailure(pod, pl.Run, pl.Clock.Now, pl.Config.GracePeriods)
 	if failed := cmp.Or(status.CrashLoopingSidecar(pod), status.SandboxFailure(pod, pl.Run, pl.Events.WarningFor(pod.UID)), startErr); failed != nil {
-		return pl.failUnstartablePod(runStatus, failed)
+		return pl.failUnstartablePod(runStatus, failed, startErr != nil && !failAt.IsZero())
 	}
 	var p Plan
 	if status.IsPending(pod) && !status.PodStarted(pod) {
@@ -71,6 +66,20 @@ func (pl *Planner) updateStatusFromPod() Plan {
 		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
 	}
 	return pl.withRefresh(p)
+}
+
+// evictionReportWait is how long the kubelet usually needs to report an eviction: the grace period plus 10 s.
+const evictionReportWait = (corev1.DefaultTerminationGracePeriodSeconds + 10) * time.Second
+
+// awaitEvictionReport waits for the pod's final phase after a step received a signal. The kubelet reports an eviction only then.
+// A sidecar may keep the pod from ending, so it later stops the pod.
+func (pl *Planner) awaitEvictionReport(runStatus crds.TaskRunStatus) Plan {
+	if wait := status.FinishedAt(pl.Pod).Add(evictionReportWait).Sub(pl.Clock.Now); wait > 0 {
+		return Plan{Why: "a step received a signal, and the pod may yet report an eviction", Requeue: pl.CapDelayIfPodUncached(wait)}
+	}
+	runStatus, _ = status.WithResults(runStatus, pl.Pod, nil)
+	signalled := status.Failed(crds.TaskRunReasonFailed, "a step received a signal, which may have been an eviction")
+	return pl.StopAndAwaitReport(Outcome{Status: runStatus, Condition: signalled}, StoppedAttempt{Signalled: true, CommandsRan: true})
 }
 
 // replaceImageVolumePod deletes a pod whose image volume failed, and switches the namespace's new pods to an init
@@ -140,13 +149,18 @@ func (pl *Planner) ReportCompleted(runStatus crds.TaskRunStatus) Plan {
 }
 
 // failUnstartablePod fails the attempt once the API server confirms that its pod cannot start.
-func (pl *Planner) failUnstartablePod(runStatus crds.TaskRunStatus, failed *failure.Error) Plan {
+// afterGrace is set if a grace period has ended, during which the pod may have started.
+func (pl *Planner) failUnstartablePod(runStatus crds.TaskRunStatus, failed *failure.Error, afterGrace bool) Plan {
 	if !pl.PodFromServer {
 		return Plan{Why: "the pod will not start, according to the cache: " + string(failed.Reason), FindPod: true}
 	}
 	runStatus = status.WithContainers(runStatus, pl.Pod)
-	if p, ok := pl.delayedEnd(Outcome{Status: runStatus, Condition: status.Failed(failed.Reason, failed.Message)}); ok {
+	out := Outcome{Status: runStatus, Condition: status.Failed(failed.Reason, failed.Message)}
+	if p, ok := pl.delayedEnd(out); ok {
 		return p
+	}
+	if afterGrace && status.MayBeAhead(pl.Pod) {
+		return pl.StopAndAwaitReport(out, StoppedAttempt{})
 	}
 	if status.PodStarted(pl.Pod) { // stop the pod instead of deleting it, to keep its logs
 		return pl.CompleteAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{pl.Pod.Name, pl.Pod.UID})

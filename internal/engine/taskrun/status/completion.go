@@ -230,17 +230,9 @@ func IsPodBeingStopped(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp != nil || pod.Status.Reason != ""
 }
 
-// evictionReportWait is how long to wait for an eviction report: the grace period plus 10 s.
-const evictionReportWait = (corev1.DefaultTerminationGracePeriodSeconds + 10) * time.Second
-
-// EvictionWait returns how long to wait before a step that exited with 0 after a signal counts as
-// successful. The signal may be an eviction, which the kubelet reports only after all containers
-// stop.
-func EvictionWait(pod *corev1.Pod, now time.Time) time.Duration {
-	if pod.Status.Phase != corev1.PodRunning || !AnyStepReceivedSignal(pod) || PodFailed(pod) {
-		return 0
-	}
-	return FinishedAt(pod).Add(evictionReportWait).Sub(now)
+// SignalMayBeEviction reports whether a step exited with 0 after a signal, and the kubelet may still report that it evicted the pod.
+func SignalMayBeEviction(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodRunning && AnyStepReceivedSignal(pod) && !PodFailed(pod)
 }
 
 // PushDone reports whether layout.PushContainer has terminated, or the pod has no such container.

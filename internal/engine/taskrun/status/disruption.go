@@ -41,16 +41,10 @@ func WasDisrupted(pod *corev1.Pod) bool {
 	return (nodeStopped || DisruptionTarget(pod) != "" || LostContainer(pod)) && !stepFailedByItself(pod)
 }
 
-// stepFailedByItself reports whether the first failed step ended without a signal from the kubelet. It reads the step's
-// termination message instead of comparing timestamps, because the clocks of the node and the API server may differ.
+// stepFailedByItself reports whether the first failed step ended without a signal from the kubelet.
 func stepFailedByItself(pod *corev1.Pod) bool {
 	step := firstFailedStep(pod)
-	if step == nil || step.Reason == reasonNotFound {
-		return false
-	}
-	report := parseStepReport(step.Message)
-	return step.Reason == ReasonOOMKilled || !ranBeforeTerminating(step) ||
-		report.startedAt != nil && !report.receivedSignal && report.reason != reasonStepSkipped
+	return step != nil && endedByItself(step)
 }
 
 // LostContainer reports whether the first failed container vanished, as it does in a node reboot. The reason ContainerStatusUnknown does not

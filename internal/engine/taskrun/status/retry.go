@@ -1,8 +1,6 @@
 package status
 
 import (
-	"time"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
@@ -21,7 +19,7 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
 	case pod == nil:
 	case reason == crds.TaskRunReasonTimedOut: // the run may have timed out while it waited for a lost node
 		cause.Evicted = !IsComplete(pod) && WasDisrupted(pod)
-	case terminatedByKubelet(pod):
+	case terminatedByKubelet(pod), RefusedByNode(pod):
 		cause.Evicted = true
 	case reason == crds.TaskRunReasonWorkspacePushFailed:
 		cause.Evicted = pod.DeletionTimestamp != nil || WasDisrupted(pod)
@@ -68,16 +66,12 @@ func UnexplainedKill(pod *corev1.Pod) string {
 	return status.Name
 }
 
-// KilledStepWait is like [EvictionWait], for a step that failed after its container received a
-// signal. It returns how long the kubelet may still report that it evicted the pod.
-func KilledStepWait(pod *corev1.Pod, now time.Time) time.Duration {
+// KillMayBeEviction is like [SignalMayBeEviction], for a step that failed after its container received a signal.
+func KillMayBeEviction(pod *corev1.Pod) bool {
 	step := firstFailedStep(pod)
 	if pod.Status.Phase != corev1.PodRunning || step == nil || step.Reason == ReasonOOMKilled || IsPodBeingStopped(pod) {
-		return 0
+		return false
 	}
 	report := parseStepReport(step.Message)
-	if killed := step.ExitCode == ExitCodeKilled && report.startedAt == nil; !killed && !report.receivedSignal {
-		return 0
-	}
-	return step.FinishedAt.Add(evictionReportWait).Sub(now)
+	return step.ExitCode == ExitCodeKilled && report.startedAt == nil || report.receivedSignal
 }

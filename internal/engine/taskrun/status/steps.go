@@ -204,15 +204,6 @@ func StepsAreBlocked(pod *corev1.Pod) bool {
 	})
 }
 
-// StartMayBeUnreported reports whether the steps may be running although the pod's status does not show it. The kubelet
-// reports containers some time after it has started them.
-func StartMayBeUnreported(pod *corev1.Pod) bool {
-	failedToStart := func(s corev1.ContainerStatus) bool {
-		return s.State.Terminated != nil && !ranBeforeTerminating(s.State.Terminated)
-	}
-	return MayRunSteps(pod) && hasReadyAnnotation(pod) && len(stuckContainers(pod)) == 0 && !slices.ContainsFunc(stepStatuses(pod), failedToStart)
-}
-
 // AllStepsStarted reports whether the pod's status shows that the container of every step has started.
 func AllStepsStarted(pod *corev1.Pod) bool {
 	return PodStarted(pod) && !slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {

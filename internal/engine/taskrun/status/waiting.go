@@ -133,7 +133,7 @@ func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 }
 
 // StartFailure returns an error for the first container that has exceeded its grace period.
-// Otherwise failAt is when the earliest grace period ends, or zero.
+// failAt is when that grace period ended, or else when the earliest one ends. It is zero if there is none.
 func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods GracePeriods) (failed *failure.Error, failAt time.Time) {
 	since := cmp.Or(pod.Status.StartTime, &pod.CreationTimestamp).Time
 	if start := run.Status.StartTime; layout.WasAdopted(pod) && start != nil && start.After(since) {
@@ -145,8 +145,11 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 			continue
 		}
 		deadline := since.Add(grace)
-		if grace == 0 || !now.Before(deadline) {
+		if grace == 0 {
 			return w.asFailure(run), time.Time{}
+		}
+		if !now.Before(deadline) {
+			return w.asFailure(run), deadline
 		}
 		if failAt.IsZero() || deadline.Before(failAt) {
 			failAt = deadline

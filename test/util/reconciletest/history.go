@@ -1,0 +1,66 @@
+package reconciletest
+
+import (
+	"bytes"
+	"encoding/json"
+	"strconv"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/watch"
+)
+
+// An event is one change of an object, as a watch sends it.
+type event struct {
+	Type   watch.EventType            `json:"type"`
+	Object *unstructured.Unstructured `json:"object"`
+
+	version int
+}
+
+// publish records a change and passes it to the caches.
+func (s *Server) publish(kind string, change watch.EventType, object []byte) {
+	s.history = append(s.history, event{change, decode(object), s.version})
+	s.onEvent(kind, change, object)
+}
+
+// LastDeleted returns the object of the latest DELETED event that a watch with this label selector would have got, or nil.
+func (s *Server) LastDeleted(kind, label string) (object []byte) {
+	var selected *unstructured.Unstructured
+	for _, e := range s.history {
+		if e.Object.GetKind() != kind {
+			continue
+		}
+		_, hasLabel := e.Object.GetLabels()[label]
+		if hasLabel {
+			selected = e.Object
+		}
+		if selected != nil && (e.Type == watch.Deleted || !hasLabel) {
+			object, _ = json.Marshal(selected.Object) // it was decoded from JSON
+		}
+	}
+	return object
+}
+
+// replay answers a watch of one core object with the changes since its resourceVersion, and a bookmark.
+func (s *Server) replay(r *Request) ([]byte, error) {
+	since, err := strconv.Atoi(r.Query.Get("resourceVersion"))
+	if err != nil || since < s.compacted {
+		return nil, apierrors.NewResourceExpired("too old resource version")
+	}
+	bookmark := &unstructured.Unstructured{}
+	bookmark.SetKind(r.Kind)
+	bookmark.SetResourceVersion(strconv.Itoa(s.version))
+	name := strings.TrimPrefix(r.Query.Get("fieldSelector"), "metadata.name=")
+	var body bytes.Buffer
+	for _, e := range append(s.history[:len(s.history):len(s.history)], event{Type: watch.Bookmark, Object: bookmark}) {
+		if e.Type == watch.Bookmark || e.version > since && e.Object.GetKind() == r.Kind && e.Object.GetName() == name {
+			e.Object.SetAPIVersion("v1")
+			if err := json.NewEncoder(&body).Encode(e); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return body.Bytes(), nil
+}
