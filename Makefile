@@ -210,6 +210,9 @@ sim-trust: ### sim trust: random histories of forks, merges and retests, with ca
 sim-deployments: ### sim deployments: random histories of retests, nightly runs and redeliveries, with steps that deploy to a server
 	@WORKLOAD=deployments $(MAKE) sim FROM=$(FROM)
 
+sim-outages: ### sim outages: deadlines, cancellations and deleted pods, with kubelets that report late by up to 15 minutes
+	@WORKLOAD=outages $(MAKE) sim FROM=$(FROM)
+
 sim-prestart: ### sim prestart: random faults on pipelines that create their pods early
 	@WORKLOAD=prestart $(MAKE) sim FROM=$(FROM)
 

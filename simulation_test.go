@@ -256,6 +256,11 @@ func TestRetestsBreakNoInvariantUnderFaults(t *testing.T) {
 	simulateFirstSeeds(t, simulation.Retests, fewSeedsOfOtherWorkloads)
 }
 
+func TestLateReportsBreakNoInvariant(t *testing.T) {
+	onlyIf(t)
+	simulateFirstSeeds(t, simulation.Outages, fewSeedsOfOtherWorkloads)
+}
+
 func TestCachesAndReuseBreakNoInvariant(t *testing.T) {
 	onlyIf(t)
 	var plans []simulation.Plan

@@ -27,6 +27,7 @@ sim-retests      sim WHAT=retests SEEDS=300
 sim-trust        sim WHAT=trust SEEDS=300
 sim-deployments  sim WHAT=deployments SEEDS=300
 sim-definitions  sim WHAT=definitions SEEDS=300
+sim-outages      sim WHAT=outages SEEDS=300
 sim-prestart     sim WHAT=prestart SEEDS=500
 sim-controls     sim WHAT=controls SEEDS=500
 sim-registry     sim WHAT=registry SEEDS=125

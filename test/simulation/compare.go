@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"millrace/crds"
 )
 
 // An outcome is the final state of a TaskRun.
@@ -46,8 +44,6 @@ func exceptions() []exception {
 		{"cancel during a retry", cancelled, -1, "the run was cancelled before the restarted controller could retry it"},
 		{"a time for each attempt", timedOut, -1, "an attempt timed out while no controller was running to create its pod"},
 		{"no image volumes", succeeded, 1, "a restarted controller has forgotten that the node lacks image volumes, and tries them again"},
-		{"pod deleted after its first step", string(crds.TaskRunReasonPodDeleted), 1, "a controller that never saw the pod start recreates it (see I3)"},
-		{"pod goes while its run cannot be written", string(crds.TaskRunReasonPodDeleted), 1, "a controller that never saw the pod start recreates it"},
 		{"pipeline: finally after a failure", notStarted, -1, "a task failed before the restarted controller saw the PipelineRun, so no other task starts"},
 		{"pod deleted after its first step", failed, 0, "the controller saw the steps exit on SIGTERM before it saw the deletion"},
 	}

@@ -97,6 +97,7 @@ func newFacts(p Plan, c Config) *Facts {
 func (f *Facts) see(e apiserver.Exchange) {
 	f.seeAccess(e)
 	f.seeQuotaRejection(e)
+	f.seeHistoryRequest(e)
 	if !e.Committed() {
 		return
 	}
@@ -106,7 +107,7 @@ func (f *Facts) see(e apiserver.Exchange) {
 		}
 		f.renewed[e.Actor] = e.At
 		if e.After != nil { // a shard that has released its range keeps that range's caches
-			f.seeRange(e.Actor, cmp.Or(e.After.GetAnnotations()["millrace/claim"], f.ranges[e.Actor]))
+			f.ranges[e.Actor] = cmp.Or(e.After.GetAnnotations()["millrace/claim"], f.ranges[e.Actor])
 		}
 	}
 	if isController(e.Actor) && work(e.Request) {
@@ -140,9 +141,6 @@ func (f *Facts) seeEvent(e apiserver.Event) {
 	}
 	if run := f.runs[e.Object.GetUID()]; run != nil {
 		run.deliveredTo(e.Watch.Actor)
-	}
-	if pod := f.podsByUID[e.Object.GetUID()]; pod != nil {
-		pod.seeEvent(e)
 	}
 }
 

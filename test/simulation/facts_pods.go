@@ -3,6 +3,7 @@ package simulation
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -29,12 +30,12 @@ type Pod struct {
 	deleted   bool
 	damaged   bool // another API client changed its labels or owner reference
 
-	commands    []kubelet.StepStart  // the step commands that have started in this pod
-	reads       []fileRead           // what those commands have read, if the workload has files
-	tested      []deployment         // what its steps found on the staging server
-	started     bool                 // the kubelet has reported the start of the first step
-	deliveredTo map[string]time.Time // when each controller process first received a watch event showing that the first step started
-	inStatus    bool                 // the TaskRun's status has shown that a step of this pod started
+	commands        []kubelet.StepStart // the step commands that have started in this pod
+	reads           []fileRead          // what those commands have read, if the workload has files
+	tested          []deployment        // what its steps found on the staging server
+	started         bool                // the kubelet has reported the start of the first step
+	succeeded       time.Time           // when the last step really succeeded, or zero
+	reportedSuccess time.Time           // when the status first showed that all containers had exited with 0, or zero
 
 	// prestarted is true if the pod was created before its TaskRun. Such a pod waits until the TaskRun adopts it by becoming its owner.
 	prestarted   bool
@@ -64,12 +65,8 @@ func (p *Pod) hasCaches() bool {
 	return slices.ContainsFunc(p.last.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == "cache-restore" })
 }
 
-// startKnownTo reports whether the sender of request e could have known that the pod's first step had started. That is the case if the TaskRun's status shows
-// the start, or if the sender received a watch event with the start before sending e.
-func (p *Pod) startKnownTo(e apiserver.Exchange) bool {
-	at, delivered := p.deliveredTo[e.Actor]
-	return p.started && (delivered && !at.After(e.Sent) || p.inStatus)
-}
+// hasRun reports whether the pod's first step has started, whether or not anybody could know that.
+func (p *Pod) hasRun() bool { return p.started || len(p.commands) > 0 }
 
 // seePod records a committed write of a pod.
 func (f *Facts) seePod(e apiserver.Exchange) {
@@ -86,6 +83,9 @@ func (f *Facts) seePod(e apiserver.Exchange) {
 	}
 	pod.last = apiserver.As[corev1.Pod](e.After)
 	pod.started = pod.started || !pod.waiting() && firstStepRan(pod.last)
+	if pod.reportedSuccess.IsZero() && !stepsSucceededAt(pod.last).IsZero() {
+		pod.reportedSuccess = e.At
+	}
 	if pod.bound.IsZero() && pod.last.Spec.NodeName != "" {
 		pod.bound = e.At
 	}
@@ -99,7 +99,7 @@ func (f *Facts) seePod(e apiserver.Exchange) {
 }
 
 func (f *Facts) addPod(o *apiserver.Object) {
-	pod := &Pod{key: o.Key(), created: time.Now(), deliveredTo: map[string]time.Time{}, prestarted: isWaiting(o)}
+	pod := &Pod{key: o.Key(), created: time.Now(), prestarted: isWaiting(o)}
 	if pod.prestarted {
 		pod.prestartedBy = f.ownerOf(o)
 		f.Counts["prestarted"]++
@@ -121,9 +121,12 @@ func (f *Facts) seePodDeletion(pod *Pod, e apiserver.Exchange) {
 	pod.deletedBy = cmp.Or(pod.deletedBy, e.Actor)
 }
 
-func (p *Pod) seeEvent(e apiserver.Event) {
-	if p.deliveredTo[e.Watch.Actor].IsZero() && !isWaiting(e.Object) && firstStepRan(apiserver.As[corev1.Pod](e.Object)) {
-		p.deliveredTo[e.Watch.Actor] = time.Now()
+// seeHistoryRequest allows a TaskRun to fail if the controller asked for the history of its missing pod, and the server had none or a
+// fault broke the replay. The controller then cannot know that no step ran.
+func (f *Facts) seeHistoryRequest(e apiserver.Exchange) {
+	unanswered := e.Code == http.StatusGone || e.Code == http.StatusOK && (e.Reason != "" || e.Fault != "")
+	if e.Verb == "watch" && e.Resource == "pods" && e.OnlyName != "" && unanswered {
+		f.disturbNext(runOf(apiserver.Request{Key: keyOf(e.Key.Namespace, e.OnlyName)}), "", "its pod's history was lost")
 	}
 }
 

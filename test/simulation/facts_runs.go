@@ -170,12 +170,6 @@ func (r *Run) seeUpdate(e apiserver.Exchange) {
 	if failedForRejection(r.taskRun().Succeeded()) {
 		r.disturb("its pod was rejected")
 	}
-	started := func(s crds.StepState) bool { return s.Running != nil || s.Terminated != nil }
-	for _, attempt := range attemptsOf(r.taskRun()) {
-		for _, pod := range r.Pods {
-			pod.inStatus = pod.inStatus || pod.key.Name == attempt.PodName && slices.ContainsFunc(attempt.Steps, started)
-		}
-	}
 }
 
 // attemptsOf returns the status of each attempt of a TaskRun, including the current one.

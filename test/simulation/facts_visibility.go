@@ -114,17 +114,6 @@ func (r *Run) writtenBy(actor string) {
 	}
 }
 
-// seeRange records the range of a controller process. A shard starts with empty caches for each new range, like a restarted process, so it
-// no longer knows of the pod starts that its earlier watches delivered. See "Started work is not repeated" in docs/contribute/decisions.md.
-func (f *Facts) seeRange(actor, claim string) {
-	if previous := f.ranges[actor]; previous != "" && previous != claim {
-		for _, pod := range f.podsByUID {
-			delete(pod.deliveredTo, actor)
-		}
-	}
-	f.ranges[actor] = claim
-}
-
 // outsideShard reports whether a controller process has a shard that excludes the namespace. Such a process drops the namespace's watch events, so it
 // knows nothing of them if it gets the namespace later.
 func (f *Facts) outsideShard(actor, namespace string) bool {

@@ -148,8 +148,11 @@ func (w *World) podFault(pod *corev1.Pod) kubelet.PodFault {
 	name := pod.Namespace + "/" + pod.Name
 	fault, planned := w.workload.PodFaults[pod.Name]
 	for _, risk := range kubelet.FaultChances(pod) {
-		if !planned && w.draws.happens("pod "+risk.Kind, risk.Chance*cmp.Or(w.workload.podRisk, 1), name+" "+string(pod.UID)) {
-			fault = kubelet.PodFault{Kind: risk.Kind, After: w.Plan.Seed.Between(0, risk.Within, "mishap", name)}
+		if risk.Chance *= cmp.Or(w.workload.podRisk, 1); kubelet.IsLateFault(risk.Kind) {
+			risk.Chance = cmp.Or(w.workload.lateRisk, risk.Chance)
+		}
+		if !planned && w.draws.happens("pod "+risk.Kind, risk.Chance, name+" "+string(pod.UID)) {
+			fault = w.drawFault(risk, name)
 		}
 		if fault.Kind == risk.Kind {
 			w.record(func(f *Facts) {
@@ -161,6 +164,17 @@ func (w *World) podFault(pod *corev1.Pod) kubelet.PodFault {
 		}
 	}
 	return kubelet.PodFault{}
+}
+
+// drawFault draws when a fault begins. A late fault often begins before the pod's first report, and lasts from a second to a quarter
+// of an hour. It ends with the fault injection period at the latest.
+func (w *World) drawFault(risk kubelet.FaultChance, pod string) kubelet.PodFault {
+	fault, d := kubelet.PodFault{Kind: risk.Kind, After: w.Plan.Seed.Between(0, risk.Within, "mishap", pod)}, w.dice(pod)
+	if kubelet.IsLateFault(risk.Kind) {
+		longest := pick(d, "scale", 20*time.Second, time.Minute, 4*time.Minute, 15*time.Minute)
+		fault.After, fault.Lasts = pick(d, "begins", 0, fault.After), max(time.Second, min(d.delay(0, longest, "lasts"), w.workload.Duration-w.now()))
+	}
+	return fault
 }
 
 // clockOf returns the clock offset of a pod's node.

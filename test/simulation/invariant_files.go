@@ -14,7 +14,7 @@ import (
 // attempt that ran a command, even if that attempt failed. Only a finally task may run with missing or conflicting files, and its PipelineRun must then not
 // succeed. Nor may a PipelineRun succeed if one of its TaskRuns failed to transfer files.
 func ancestorsFilesArrive(c checker) {
-	k := filesCheck{c, map[*Pod]bool{}, map[*Run]string{}}
+	k := filesCheck{c, map[*Run]string{}}
 	c.onTaskRunUpdate(k.seeStatus)
 	c.onStep(func(_ kubelet.StepStart, pod *Pod) {
 		if pod.run != nil && len(pod.commands) == 1 {
@@ -37,19 +37,11 @@ func ancestorsFilesArrive(c checker) {
 type filesCheck struct {
 	checker
 
-	// known holds the pods whose TaskRun status shows that all steps started, or that the pod was deleted. Later tasks must receive the files of these pods.
-	// Other pods are exempt, because they may have ended before the kubelet reported their start.
-	known    map[*Pod]bool
 	mustFail map[*Run]string // why a PipelineRun must not succeed
 }
 
 func (k filesCheck) seeStatus(_ apiserver.Exchange, run *Run, _, after *crds.TaskRun) {
-	c, steps := after.Succeeded(), after.Status.Steps
-	allStarted := len(steps) > 0 && !slices.ContainsFunc(steps, func(s crds.StepState) bool { return s.ImageID == "" }) // only a started container has one
-	if n := len(run.Pods); n > 0 && run.Pods[n-1].key.Name == after.Status.PodName && (allStarted || c.Reason == string(crds.TaskRunReasonPodDeleted)) {
-		k.known[run.Pods[n-1]] = true
-	}
-	if after.IsFailed() && !after.IsCancelled() && strings.Contains(c.Message, kubelet.TransferError) {
+	if after.IsFailed() && !after.IsCancelled() && strings.Contains(after.Succeeded().Message, kubelet.TransferError) {
 		k.forbidSuccess(run, after.Name+" could not move its files")
 	}
 }
@@ -95,7 +87,7 @@ func (k filesCheck) ranOnIncompleteFiles(pod *Pod, problem string) {
 func (k filesCheck) lastAttempts(runs []*Run) (pods []*Pod) {
 	for _, run := range filtered(runs, func(run *Run) bool { return !run.forgotten }) {
 		pods = append(pods, k.lastAttempts(run.children)...)
-		if ran := filtered(run.Pods, func(pod *Pod) bool { return len(pod.commands) > 0 }); len(ran) > 0 && k.known[ran[len(ran)-1]] {
+		if ran := filtered(run.Pods, func(pod *Pod) bool { return len(pod.commands) > 0 }); len(ran) > 0 {
 			pods = append(pods, ran[len(ran)-1])
 		}
 	}

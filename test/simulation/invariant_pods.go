@@ -47,22 +47,21 @@ func (p *Pod) mayRunSteps() bool {
 	return !p.deleted && p.last.Spec.NodeName != "" && !stepsEnded(p.last) && !failed && (len(steps) == 0 || len(ended) < len(steps))
 }
 
-// startedPodNotRecreated checks part of invariant I3: a pod whose first step has started is never recreated. It applies only if a watch event or the
-// run's status showed that start to the controller. See docs/contribute/decisions.md.
+// startedPodNotRecreated checks part of invariant I3: a pod whose first step has started is never recreated, whether or not the
+// controller could see that start.
 func startedPodNotRecreated(c checker) {
 	c.on(givesPodToRun, func(e apiserver.Exchange) {
 		if c.podsByUID[e.After.GetUID()].run == nil {
 			c.reportf("pod %s was created, but no existing TaskRun owns it", e.Key)
 		}
 	})
-	c.onPodCreated(func(e apiserver.Exchange, run *Run, pod *Pod) {
+	c.onPodCreated(func(_ apiserver.Exchange, run *Run, pod *Pod) {
 		if run.attemptOf(pod) < 0 { // reject only a pod for a future attempt, because the create request for an earlier attempt can arrive late
 			c.reportf("pod %s was created, but its run is only in attempt %d", pod, len(run.taskRun().Status.RetriesStatus))
 		}
 		for _, earlier := range run.earlierPods() {
-			if earlier.key == pod.key && earlier.startKnownTo(e) {
-				c.reportf("pod %s was recreated after its first step had started (watch event sent to %s: %t; recorded in the status: %t)",
-					pod, e.Actor, !earlier.deliveredTo[e.Actor].IsZero(), earlier.inStatus)
+			if earlier.key == pod.key && earlier.hasRun() {
+				c.reportf("pod %s was recreated after its first step had started", pod)
 				return
 			}
 		}
@@ -91,7 +90,7 @@ func usedPVCNotRecreated(c checker) {
 		if run == nil || run.resource != "taskruns" {
 			return
 		}
-		if names[run][e.Key.Name] && slices.ContainsFunc(run.Pods, func(pod *Pod) bool { return pod.startKnownTo(e) }) {
+		if names[run][e.Key.Name] && slices.ContainsFunc(run.Pods, (*Pod).hasRun) {
 			c.reportf("PVC %s was recreated after a step of its run had started", e.Key)
 		}
 		names[run] = merged(names[run], map[string]bool{e.Key.Name: true})

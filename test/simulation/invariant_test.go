@@ -43,14 +43,9 @@ var scripts = map[string][]string{
 	"I1b": {withPod + "bind a; delete-pod a; report a {Failed|Running}; pod a -retry1"},
 	"I2":  {"taskrun a; {succeed a|}", afterBoth + "{" + succeeds + "|}"},
 	"I3": {
-		withPod + "{|report a Running running; set a pod=a-pod running}; lose-pod a; pod a",
-		withPod + "report a Running running; show-pod a; lose-pod a; {slow:|} pod a",
-		// A shard keeps no record of an event from another shard's namespace. Only the range at the time of the event counts.
-		withPod + "report a Running running; standby: assign {others|blue}; standby: show-pod a; lose-pod a; standby: assign blue; standby: pod a",
-		withPod + "report a Running running; standby: assign {others|blue}; standby: release; standby: show-pod a; lose-pod a; " +
-			"standby: assign blue; standby: pod a",
-		withPod + "report a Running running; {|set a pod=a-pod running}; standby: assign others; standby: show-pod a; lose-pod a; " +
-			"standby: assign blue; standby: pod a",
+		withPod + "{|report a Running running}; lose-pod a; pod a",
+		// It does not matter whether the process could have seen the start.
+		withPod + "{|report a Running running}; standby: assign others; lose-pod a; standby: assign blue; standby: pod a",
 		"taskrun a; {" + retried + "pod a|pod a -retry1}",
 		"taskrun a; {pvc a one|}; pod-with-pvc a one",
 		// A PVC may be recreated as long as no step of any attempt has started.

@@ -9,19 +9,44 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/test/simulation/apiserver"
 )
 
-// verdictFollowsSteps checks invariant I30b: whether a PipelineRun times out depends on when its steps finished, and not on when the controller looked.
-// Steps count as early or late only if the node's clock and the arrival of the node's report agree, because either can be wrong.
-func verdictFollowsSteps(c checker) {
-	const reportWait = 2 * time.Minute // how long the controller must wait for a TaskRun that faults keep from completing
-	reported := map[*Pod]time.Time{}
-	c.onWrite("pods", func(e apiserver.Exchange) {
-		if pod := c.podsByUID[e.After.GetUID()]; reported[pod].IsZero() && !stepsSucceededAt(pod.last).IsZero() {
-			reported[pod] = e.At
+// reportWait is how long after a deadline the controller must wait for a kubelet's report.
+const reportWait = 10 * time.Minute
+
+// succeededLate reports whether a pod's steps succeeded after a deadline. The node's clock must agree, because the controller has no other.
+func (p *Pod) succeededLate(deadline time.Time) bool {
+	return !p.succeeded.Before(deadline) && !stepsSucceededAt(p.last).Before(deadline)
+}
+
+// succeededInTime is like succeededLate. The report must also have arrived within reportWait, and only the controller may have deleted the pod.
+func (p *Pod) succeededInTime(deadline time.Time) bool {
+	reported := !p.reportedSuccess.IsZero() && p.reportedSuccess.Sub(deadline) < reportWait && (p.deletedBy == "" || isController(p.deletedBy))
+	return reported && !p.succeeded.IsZero() && p.succeeded.Before(deadline) && stepsSucceededAt(p.last).Before(deadline)
+}
+
+// taskVerdictFollowsSteps checks invariant I30b for each attempt of a TaskRun: whether it times out depends on when its steps finished, and
+// not on when the kubelet reported that or the controller looked.
+func taskVerdictFollowsSteps(c checker) {
+	c.onEnd(func() {
+		for _, pod := range filtered(c.pods, func(pod *Pod) bool { return pod.run != nil && !pod.damaged && pod.run.attemptOf(pod) >= 0 }) {
+			run := pod.run.taskRun()
+			attempt := attemptsOf(run)[pod.run.attemptOf(pod)]
+			if run.Spec.Timeout == nil || run.Spec.Timeout.Duration == 0 || attempt.StartTime == nil || pod.hasCaches() { // a restore extends the timeout
+				continue
+			}
+			switch deadline, outcome := attempt.StartTime.Add(run.Spec.Timeout.Duration), outcomeOf(conditionOf(attempt)); {
+			case outcome == timedOut && pod.succeededInTime(deadline):
+				c.reportf("%s timed out, although the steps of %s succeeded before the deadline", pod.run, pod)
+			case outcome == succeeded && pod.succeededLate(deadline):
+				c.reportf("%s succeeded, although the steps of %s finished after the deadline", pod.run, pod)
+			}
 		}
 	})
+}
+
+// pipelineVerdictFollowsSteps checks the same for a PipelineRun.
+func pipelineVerdictFollowsSteps(c checker) {
 	// finished reports whether a child's steps succeeded on the wanted side of the deadline.
 	var finished func(child *Run, deadline time.Time, late bool) bool
 	finished = func(child *Run, deadline time.Time, late bool) bool {
@@ -29,24 +54,25 @@ func verdictFollowsSteps(c checker) {
 			one := func(c *Run) bool { return finished(c, deadline, late) }
 			return late && slices.ContainsFunc(child.children, one) || !late && child.startedAllTasks() && count(child.children, one) == len(child.children)
 		}
-		if len(child.Pods) == 0 {
+		if len(child.Pods) == 0 || child.Deleted {
 			return false
 		}
 		pod := child.Pods[len(child.Pods)-1]
-		at := stepsSucceededAt(pod.last)
-		return !at.IsZero() && at.Before(deadline) != late && reported[pod].Before(deadline) != late
+		return late && pod.succeededLate(deadline) || !late && !pod.damaged && pod.succeededInTime(deadline)
 	}
-	c.onPipelineRunCompleted(func(p *Run) {
-		allEarly := p.startedAllTasks()
-		for _, child := range p.children {
-			deadline, limited := p.deadlineOf(child.task)
-			if limited && !p.state().failed && finished(child, deadline, true) {
-				c.reportf("%s succeeded, although the steps of %s finished after the deadline", p, child)
+	c.onEnd(func() {
+		for _, p := range filtered(c.PipelineRuns, func(p *Run) bool { return !p.Completed.IsZero() }) {
+			allEarly := p.startedAllTasks()
+			for _, child := range p.children {
+				deadline, limited := p.deadlineOf(child.task)
+				if limited && !p.state().failed && finished(child, deadline, true) {
+					c.reportf("%s succeeded, although the steps of %s finished after the deadline", p, child)
+				}
+				allEarly = allEarly && limited && finished(child, deadline, false)
 			}
-			allEarly = allEarly && limited && finished(child, deadline, false) && (c.faultless || p.Completed.Sub(deadline) < reportWait)
-		}
-		if allEarly && !p.isDisturbed() && p.state().Reason == string(crds.PipelineRunReasonTimedOut) {
-			c.reportf("%s timed out, although all of its steps succeeded before the deadline", p)
+			if allEarly && p.state().Reason == string(crds.PipelineRunReasonTimedOut) {
+				c.reportf("%s timed out, although all of its steps succeeded before the deadline", p)
+			}
 		}
 	})
 }

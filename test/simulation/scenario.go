@@ -36,6 +36,7 @@ func Scenarios() []Workload {
 		{Name: "only a watch shows a child", Duration: 2 * time.Minute, Users: childSeenOnlyInWatch},
 		{Name: PodsGoLate, Duration: 4 * time.Minute, Users: podsGoLate, PodFaults: podFault("a-pod", "deleted", 3*time.Second)},
 		lostFiles(),
+		lateReports(),
 		{Name: MissedDeadline, Duration: 2 * time.Minute, Users: missesDeadline},
 		{Name: LateQuota, Duration: 2 * time.Minute, Users: lateQuota},
 		{Name: QueuedAcrossRestart, Duration: 2 * time.Minute, Users: queuedAcrossRestart, noWatchList: true},

@@ -256,7 +256,6 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"idle":           func() { s.quietStart = time.Now() },
 		"clock":          func() { s.server.SetClock(d) },
 		"show":           func() { show(resourceOf(subject), s.object(subject)) }, // delivers a watch event
-		"show-pod":       func() { show("pods", s.pod(subject)) },
 		"get-pipeline":   func() { s.request("get", "pipelineruns", runKey("p"), 200, "") },
 		"list-pipelines": func() { s.request("list", "pipelineruns", keyOf("", ""), 200, "") },
 		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // subject is the HTTP status code to fake

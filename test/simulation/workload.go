@@ -23,6 +23,7 @@ type Workload struct {
 	verbosity int     // klog level
 	files     bool    // steps and transfers read and write files; see storage
 	podRisk   float64 // multiplies the probability of random pod faults; default: 1
+	lateRisk  float64 // replaces the probability of each fault that delays a kubelet
 
 	// The remaining fields are used mainly by the workloads in scenario.go.
 	brief       bool          // stop after Duration, without waiting for runs to complete
@@ -50,6 +51,8 @@ const (
 	Prestart = "prestart"
 	// Controls exercises fail-fast, parallelism limits, retry policies and ResourceQuotas.
 	Controls = "controls"
+	// Outages exercises deadlines, cancellations and deleted pods with kubelets that report late, and a controller that is away.
+	Outages = "outages"
 )
 
 // The length of the fault injection period in the randomized workloads.
@@ -81,6 +84,7 @@ func workload(name string) Workload {
 		// At the usual risk, faults would fail most pods that have a cache, and few files would move.
 		{Name: Trust, Duration: trustDuration, Users: trustUsers, files: true, podRisk: 0.15},
 		{Name: Deployments, Duration: deploymentsDuration, Users: deploymentUsers, files: true, podRisk: 0.15},
+		{Name: Outages, Duration: outagesDuration, Users: outageUsers, registry: true, podRisk: 0.15, lateRisk: 0.3},
 		{Name: Prestart, Duration: prestartDuration, Users: prestartUsers},
 		{Name: Controls, Duration: controlsDuration, Users: controlUsers, PodFaults: podFault("evicted-pod", "evicted", 4*time.Second)},
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/test/simulation/apiserver"
 	"millrace/test/simulation/kubelet"
@@ -120,7 +121,8 @@ func newWorld(p Plan, c Config) *World {
 	})
 	w.kubelet = kubelet.New(kubelet.Config{
 		Server: w.Server, Agenda: w.Agenda, Seed: p.Seed, PodFault: w.podFault, Clock: w.clockOf, Files: w.newStorage(),
-		OnStep: func(s kubelet.StepStart) { w.record(func(*Facts) { w.monitor.seeStep(s) }) },
+		OnStep:    func(s kubelet.StepStart) { w.record(func(*Facts) { w.monitor.seeStep(s) }) },
+		OnSuccess: func(pod types.UID) { w.record(func(f *Facts) { f.podsByUID[pod].succeeded = time.Now() }) },
 	})
 	w.user = user{w.Server.Actor("user"), p.Seed, p.Registry || w.workload.registry}
 	w.monitor = &monitor{Facts: w.facts}

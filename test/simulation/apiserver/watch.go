@@ -56,7 +56,11 @@ func (s *Server) watch(w http.ResponseWriter, r *http.Request, a call) {
 		return
 	}
 	defer f.close()
-	s.note(a, http.StatusOK, "")
+	var reason metav1.StatusReason
+	if f.broken != nil && a.OnlyName != "" {
+		reason = f.broken.ErrStatus.Reason
+	}
+	s.note(a, http.StatusOK, string(reason))
 	s.delayResponse(r, a)
 	contentType := a.form.contentType()
 	if a.form.binary {

@@ -1,10 +1,10 @@
 // Package kubelet models the scheduler and kubelets of a cluster. It moves pods through their
-// phases and injects pod faults, which are listed in faults.go and nodes.go.
+// phases and injects pod faults, which are listed in faults.go, nodes.go and late.go.
 //
 //	server ─OnExchange─▶ Kubelet ─agenda─▶ PVCs ▶ bind ▶ pull ▶ init ▶ sidecars ▶ steps ─▶ pod status
 //
 // As in a cluster, a pod's status lags its containers. An update arrives a few milliseconds after
-// a change, covers all changes until then, and never arrives from a lost node.
+// a change, covers all changes until then, and never arrives from a lost node. A fault can delay it by any amount.
 //
 // A step container behaves like the entrypoint (step.go). It waits for the ready annotation, for
 // all step containers and for the previous step, runs its program, and writes a termination message.

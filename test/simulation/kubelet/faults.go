@@ -12,6 +12,7 @@ import (
 type PodFault struct {
 	Kind  string        // one of PodFaultKinds, or empty for no fault
 	After time.Duration // delay from the pod's scheduling to the fault
+	Lasts time.Duration // how long a ReportsLate or Stalls fault lasts
 }
 
 // A FaultChance gives the probability that a randomized simulation injects a fault into a pod, and the maximum delay before it does.
@@ -48,8 +49,9 @@ const (
 	oomKilled       = "OOMKilled"
 )
 
-// These are the kubelet's status messages for a pod rejected during node shutdown, and for a pod that exceeded its storage limit.
+// These are the kubelet's status messages for two pods that it rejects, and for a pod that exceeded its storage limit.
 const (
+	NoDevices        = "Allocate failed due to no healthy devices present; cannot allocate unhealthy devices, which is unexpected"
 	ShuttingDown     = "Pod was rejected as the node is shutting down."
 	overStorageLimit = "Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. "
 )
@@ -108,7 +110,7 @@ func faultTypes() []faultType {
 			if m.over() || !m.untouched() {
 				return
 			}
-			k.fail(m, admissionReason, "Allocate failed due to no healthy devices present; cannot allocate unhealthy devices, which is unexpected")
+			k.fail(m, admissionReason, NoDevices)
 		}},
 		{"sidecar out of memory", rare, anyTime, hasSidecar, (*Kubelet).oomKillSidecar},
 		{"told to end at once", common, anyTime, nil, func(k *Kubelet, m *podState) {
@@ -130,6 +132,8 @@ func faultTypes() []faultType {
 				k.fail(m, "Evicted", overStorageLimit)
 			}
 		}},
+		{ReportsLate, common, anyTime, nil, (*Kubelet).withholdReports},
+		{Stalls, common, anyTime, nil, (*Kubelet).stall},
 		registryFault(PullFails), registryFault(PullIsSlow), registryFault(FilesConflict), registryFault(PushFails), registryFault(PushIsSlow),
 	}
 }

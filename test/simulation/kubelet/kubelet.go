@@ -24,6 +24,8 @@ type Config struct {
 	Clock func(*corev1.Pod) time.Duration
 	// OnStep is called when a step's command starts. Optional.
 	OnStep func(StepStart)
+	// OnSuccess is called when the last step of a pod has succeeded, which may be long before the status shows it. Optional.
+	OnSuccess func(pod types.UID)
 	// Files performs the file operations of steps and transfers. Optional.
 	Files Files
 	// Recorded replaces the simulated programs. It is called when a step's turn comes, even if the step will be skipped. Optional.
@@ -122,6 +124,8 @@ type podState struct {
 
 	node        string
 	partitioned bool // the pod's containers run, but its kubelet and the API server cannot reach each other
+	muted       bool // the kubelet's status updates fail
+	faultLasts  time.Duration
 }
 
 // OnExchange notifies the kubelet of an API request and must be called for each one. It only schedules work, and never calls the server.
@@ -239,6 +243,7 @@ func (k *Kubelet) bind(m *podState) {
 }
 
 func (k *Kubelet) scheduleFault(m *podState, what PodFault) {
+	m.faultLasts = what.Lasts
 	for _, known := range faultTypes() {
 		if known.kind == what.Kind {
 			k.later(m, what.After, what.After+time.Millisecond, what.Kind, func(m *podState) { known.do(k, m) })
@@ -363,6 +368,10 @@ func (k *Kubelet) terminate(m *podState) {
 }
 
 func (k *Kubelet) remove(m *podState) {
+	if m.muted { // the kubelet removes a pod only after it has written the last status
+		k.later(m, time.Second, 2*time.Second, "remove", k.remove)
+		return
+	}
 	grace := int64(0)
 	_, err := k.actor.Delete("pods", m.key, metav1.DeleteOptions{GracePeriodSeconds: &grace, Preconditions: &metav1.Preconditions{UID: &m.uid}})
 	if err == nil {

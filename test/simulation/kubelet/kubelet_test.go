@@ -174,6 +174,8 @@ func TestInjectedPodFaultsProduceTheExpectedPhaseAndExitCodes(t *testing.T) {
 		"refused by the node":          "Failed ",
 		"sidecar out of memory":        "Succeeded 143/0",
 		"told to end at once":          "Failed 137",
+		kubelet.ReportsLate:            "Succeeded 0",
+		kubelet.Stalls:                 "Succeeded 0",
 		kubelet.PullFails:              "Failed 1/ww",
 		kubelet.PullIsSlow:             "Succeeded 0/00",
 		kubelet.FilesConflict:          "Failed 1/ww",
@@ -203,6 +205,17 @@ func TestInjectedPodFaultsProduceTheExpectedPhaseAndExitCodes(t *testing.T) {
 		}
 		if _, history := runPod(t, kubelet.PodFault{Kind: kind, After: after}, 10*time.Minute, nil, pod); !strings.HasSuffix(history, want) {
 			t.Errorf("%s: pod states: %s, want %s", kind, history, want)
+		}
+	}
+}
+
+func TestLateKubeletReportsNothingUntilTheFaultEnds(t *testing.T) {
+	for _, kind := range []string{kubelet.ReportsLate, kubelet.Stalls} {
+		fault := kubelet.PodFault{Kind: kind, After: 5 * time.Second, Lasts: 5 * time.Minute}
+		for observed, want := range map[time.Duration]string{5 * time.Minute: "Running r", 6 * time.Minute: "Succeeded 0"} {
+			if _, history := runPod(t, fault, observed, nil, podOf([][]string{{"sleep=20s"}})); !strings.HasSuffix(history, want) {
+				t.Errorf("%s: pod states after %s: %s, want %s", kind, observed, history, want)
+			}
 		}
 	}
 }

@@ -17,7 +17,7 @@ func (k *Kubelet) report(m *podState) {
 	m.reported = true
 	k.later(m, 2*time.Millisecond, 150*time.Millisecond, "report", func(m *podState) {
 		m.reported = false
-		if !m.lost && !m.partitioned {
+		if !m.lost && !m.partitioned && !m.muted {
 			k.writeStatus(m)
 		}
 	})

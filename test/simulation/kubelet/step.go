@@ -391,6 +391,9 @@ func (k *Kubelet) postStep(m *podState, i int, exit int32, reason, message strin
 	if exit != 0 {
 		m.posted[i] = failed
 	}
+	if last := i+1 == len(m.main) || !m.main[i+1].isStep(); last && exit == 0 && k.cfg.OnSuccess != nil {
+		k.cfg.OnSuccess(m.uid)
+	}
 	k.settle(m)
 	k.report(m)
 	if i+1 < len(m.main) {

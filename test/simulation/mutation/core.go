@@ -188,12 +188,12 @@ func Mutations() []Mutation {
 		{
 			Name: "random-pod-name", Description: "a pod's name gets a different suffix on each create", CaughtBy: "I1",
 			Dir: "internal/engine/taskrun", Plans: workloadOnly("one step"),
-			Old: `	created, err := p.submitPod(ctx, pod)
+			Old: `	var created *corev1.Pod
 `,
 			New: `	if n := mutationCount(); mutated("random-pod-name") && n < 10 {
 		pod.Name += fmt.Sprint("-", n)
 	}
-	created, err := p.submitPod(ctx, pod)
+	var created *corev1.Pod
 `,
 		},
 		{
@@ -207,18 +207,14 @@ func Mutations() []Mutation {
 		{
 			Name: "unwitnessed", Description: "the controller forgets that a deleted pod had started", CaughtBy: "I3",
 			Dir: "internal/engine/taskrun", Plans: workloadOnly("pod goes while its run cannot be written"),
-			Old: `	p.StartObserved = slices.Contains(a.startedAttempts, attempt)
-`,
-			New: `	p.StartObserved = slices.Contains(a.startedAttempts, attempt) && !mutated("unwitnessed")
-`,
+			Old: `p.DeletedPod != nil && status.NeverStarted(p.DeletedPod)`,
+			New: `p.DeletedPod != nil && (status.NeverStarted(p.DeletedPod) || mutated("unwitnessed"))`,
 		},
 		{
-			Name: "shard-forgets-start", Description: "a shard keeps no record of a pod's start in its own namespace", CaughtBy: "I3",
-			Dir: "internal/engine/taskrun", Plans: []simulation.Plan{{Seed: seed, Workload: "pod goes while its run cannot be written", Sharded: true}},
-			Old: `	if !slices.Contains(a.startedAttempts, attempt) {
-`,
-			New: `	if !slices.Contains(a.startedAttempts, attempt) && !mutated("shard-forgets-start") {
-`,
+			Name: "unseen-means-unstarted", Description: "a missing pod whose history is gone is created again", CaughtBy: "I3",
+			Dir: "internal/engine/taskrun/planner", Plans: workloadOnly(simulation.LateReports),
+			Old: `return PodSubmitted(o.Run) && !o.StartRuledOut`,
+			New: `return PodSubmitted(o.Run) && !o.StartRuledOut && (o.DeletedPod != nil || !mutated("unseen-means-unstarted"))`,
 		},
 		{
 			Name: "shard-forgets-child", Description: "a shard keeps no record of a deleted child run in its own namespace", CaughtBy: "I3",

@@ -26,19 +26,20 @@ func edgeMutations() []Mutation {
 	defer func() { *idle = 2 * len(p.Rejected) }()
 `,
 		},
-		{ // I3 allows a shard to forget the pods that started before its range changed.
-			Name: "new-range-forgets", Description: "a shard whose range has changed also forgets the pods that start and are deleted later", CaughtBy: "I3",
-			Dir: ".", Plans: []simulation.Plan{{Seed: seed, Workload: simulation.PodsGoLate, Sharded: true}},
-			Old: `	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
+		{ // I16 allows a run to fail if the API server has no history of its missing pod.
+			Name: "history-ignored", Description: "a crash just before a pod is created fails the run, although the history shows no pod", CaughtBy: "I16",
+			Dir: "internal/engine/taskrun", Compare: true,
+			Plans: []simulation.Plan{{Seed: seed, Workload: "one step", Crash: &simulation.Crash{Write: 1, When: apiserver.AfterResponse}}},
+			Old:   `if errors.Is(err, ErrNoHistory) ||`, New: `if mutated("history-ignored") || errors.Is(err, ErrNoHistory) ||`,
+		},
+		{ // I30b allows a timeout if the kubelet's report is more than ten minutes late.
+			Name: "report-wait-short", Description: "a task waits only nine minutes for its kubelet's report", CaughtBy: "I30b",
+			Dir: "internal/engine/taskrun/planner", Plans: workloadOnly(simulation.LateReports),
+			Old: `	wait := reportWait
 `,
-			New: `	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
-	if mutationFirstValue(a.API, a) != a && mutated("new-range-forgets") {
-		a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, func(c indexer.Change) {
-			if pod, err := wire.Decode[corev1.Pod](c.Old); err == nil && len(pod.OwnerReferences) > 0 {
-				c.Key.Name = pod.OwnerReferences[0].Name
-				a.taskRunReconciler.Forget(c.Key, pod.OwnerReferences[0].UID)
-			}
-		})}
+			New: `	wait := reportWait
+	if mutated("report-wait-short") {
+		wait -= time.Minute
 	}
 `,
 		},

@@ -13,9 +13,13 @@ func prestartMutations() []Mutation {
 		{
 			Name: "adopted-pod-replaced", Description: "a slow adoption counts as failed, so a pod whose step has started is replaced", CaughtBy: "I23",
 			Dir: "internal/engine/features/prestart", Plans: workloadOnly("prestart: results"),
-			Old: `	adopted, err := p.API.PatchPod(ctx, p.Named(a.Name), patch)
-`,
-			New: `	adopted, err := p.API.PatchPod(ctx, p.Named(a.Name), patch)
+			Old: `		return err
+	})
+	switch {
+	case err == nil:
+		p.WrotePod(adopted`,
+			New: `		return err
+	})
 	if mutated("adopted-pod-replaced") && err == nil {
 		<-mutatedAfter("adopted-pod-replaced", 3e9)
 		podKey := p.Named(a.Name)
@@ -25,7 +29,9 @@ func prestartMutations() []Mutation {
 			return false, err
 		}
 	}
-`,
+	switch {
+	case err == nil:
+		p.WrotePod(adopted`,
 		},
 		{
 			Name: "old-objects-adopted", Description: "a waiting pod is adopted although a ConfigMap, Secret or Service has changed", CaughtBy: "I22b",
