@@ -66,10 +66,10 @@
 //     the file resume appears there, and keeps its failure if resume.err does.
 //  21. With -lock, the entrypoint holds an flock on the step's started file until it exits. The container
 //     that pushes a stopped pod's workspaces can then tell a killed step from one that still runs.
-//  22. With -mask, all output of a step or sidecar passes through the program mask next to this one. If that program cannot
-//     start or stops early, the output is discarded. The values of -mask are in no command line while the command runs.
+//  22. With -mask, all output of a step or sidecar passes through the program mask next to this one. If that program is
+//     killed, it is restarted. If it cannot run, the output is discarded. The values of -mask are in no command line while the command runs.
 //     If the step's results may contain a secret, StartedAt has a decimal comma. Secrets then has their marks, if the message has room.
-//     Results with a secret pass through a log only in encrypted form.
+//     Results with a secret pass through a log only in encrypted form. Files says where the step has left secrets in shared volumes.
 //  23. The container's peak memory, CPU time and throttled time are reported as Usage, if the message has room for them.
 //  24. With -check_writes, the last step reports as Writes whether anything in a directory has changed since the steps
 //     could start. It does so even if it is skipped, but only after every earlier step has finished.

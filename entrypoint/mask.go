@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // isSecretCopy reports whether a variable's name starts with MILLRACE_SECRET_N_. Only the log filter may get those variables.
@@ -21,92 +22,164 @@ func isSecretCopy(name string) bool {
 // A logFilter is the process that masks secrets in the log; see the program entrypoint/mask. While it runs, this process's
 // stdout and stderr lead to it. It therefore also gets the entrypoint's own messages and the copies of -stdout_path.
 //
-// If the filter cannot start or is killed, the output is discarded. The command neither fails nor reveals a secret.
+// A step's `kill -9 -1` or the OOM killer can end the filter. Another one then takes over, and the output waits in its pipes meanwhile.
+// If no filter can run, the output is discarded. The command neither fails nor reveals a secret.
 type logFilter struct {
+	env     []string
 	log     [2]int // the container's stdout and stderr
-	results *os.File
-	marks   chan string // receives the filter's last line, or "" if it has stopped early
+	outputs [2]int // the read ends of the command's stdout and stderr
+	backup  [2]int // the sockets in which a filter leaves its state
+
+	end    []byte // what the filter gets after the command; set before ended is closed
+	ended  chan struct{}
+	report chan string // receives the filter's last line, or "" if no filter could run
 }
+
+// A filter is restarted after restartDelay, which lets the kernel free the memory of an OOM victim. It has maxTries to get ready or to finish.
+const (
+	restartDelay = 20 * time.Millisecond
+	maxTries     = 100
+)
 
 // startLogFilter starts the filter with these arguments.
 func startLogFilter(args []string) (*logFilter, error) {
-	var stdout, stderr, results, progress [2]int // the read and the write end of each pipe
-	for _, pipe := range []*[2]int{&stdout, &stderr, &results, &progress} {
+	var stdout, stderr [2]int // the read and the write end of each pipe
+	for _, pipe := range []*[2]int{&stdout, &stderr} {
 		if err := syscall.Pipe2(pipe[:], syscall.O_CLOEXEC); err != nil {
 			return nil, err
 		}
 		_ = syscall.Fchmod(pipe[1], 0o622) // a command that changes its user may open /dev/stdout
 	}
-	outputs := [2]int{stdout[1], stderr[1]}
+	writeEnds := [2]int{stdout[1], stderr[1]}
 	if terminal, ok := openTerminalLike(1); ok {
-		stdout, outputs = terminal, [2]int{terminal[1], terminal[1]}
+		stdout, writeEnds = terminal, [2]int{terminal[1], terminal[1]}
 	}
-	startErr := spawnLogFilter(args, results[0], 1, 2, stdout[0], stderr[0], progress[1])
-	_, _ = syscall.Close(results[0]), syscall.Close(progress[1]) // only the filter uses these ends
-	f := &logFilter{results: os.NewFile(uintptr(results[1]), ""), marks: make(chan string, 1)}
-	reports := os.NewFile(uintptr(progress[0]), "")
-	_, _ = reports.Read(make([]byte, 1)) // the filter is ready, or has stopped
-	for i, output := range outputs {
-		var err error
+	f := &logFilter{env: takeFilterEnv(args), outputs: [2]int{stdout[0], stderr[0]}, ended: make(chan struct{}), report: make(chan string, 1)}
+	var err error
+	if f.backup, err = syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, 0); err != nil {
+		return nil, err
+	}
+	for i, writeEnd := range writeEnds {
 		if f.log[i], err = syscall.Dup(i + 1); err == nil {
 			syscall.CloseOnExec(f.log[i])
-			err = syscall.Dup3(output, i+1, 0)
+			err = syscall.Dup3(writeEnd, i+1, 0)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	go f.watch(reports, startErr, stdout[0], stderr[0])
+	started := make(chan struct{}, 2)
+	go f.supervise(started)
+	<-started
 	return f, nil
 }
 
 func maskProgram() string { return filepath.Join(filepath.Dir(os.Args[0]), "mask") }
 
-func spawnLogFilter(args []string, fds ...int) error {
-	// The filter's memory counts toward the step's limit, and must not grow with the node's number of cores.
-	attr := &syscall.ProcAttr{Env: []string{"GOMAXPROCS=1", "GOGC=25"}, Sys: &syscall.SysProcAttr{Setpgid: true}}
-	for _, fd := range fds {
-		attr.Files = append(attr.Files, uintptr(fd))
+// takeFilterEnv returns the filter's environment, and removes the copies of secret variables from this process's.
+func takeFilterEnv(args []string) []string {
+	// The filter's memory counts toward the step's limit, and must not grow with the node's number of cores. The first value of a name counts.
+	env := strings.Fields("GOMAXPROCS=1 GOGC=25 GOMEMLIMIT=off GODEBUG= GOTRACEBACK=none")
+	for i, arg := range args { // in a command line, `pkill -f` would match the paths
+		env = append(env, fmt.Sprintf("MILLRACE_MASK_ARG_%d=%s", i, arg))
 	}
 	for _, variable := range os.Environ() {
+		env = append(env, variable)
 		if name, _, _ := strings.Cut(variable, "="); isSecretCopy(name) {
-			attr.Env = append(attr.Env, variable)
 			_ = os.Unsetenv(name) // never fails on Linux
 		}
 	}
-	for i, arg := range args { // in a command line, `pkill -f` would match the paths
-		attr.Env = append(attr.Env, fmt.Sprintf("MILLRACE_MASK_ARG_%d=%s", i, arg))
+	return env
+}
+
+// supervise runs filters until one has finished. It signals started when the first is ready or has failed. If no filter can run, it
+// discards the output, so that the command does not block.
+func (f *logFilter) supervise(started chan<- struct{}) {
+	line, err := f.runFilter(started)
+	hasBackup := errors.Is(err, errKilled) // without it, another filter would lack the secrets of the earlier steps
+	for tries := 0; hasBackup && err != nil && !errors.Is(err, errFailed) && tries < maxTries; tries++ {
+		time.Sleep(restartDelay) //nolint:forbidigo // nothing may end this wait, because the log still needs a filter
+		if line, err = f.runFilter(nil); errors.Is(err, errKilled) && !f.hasEnded() {
+			tries = 0
+		}
+	}
+	if err != nil {
+		_, _ = syscall.Write(f.log[1], []byte("entrypoint: the rest of the log is left out, because the process that masks secrets "+err.Error()+"\n"))
+		for _, fd := range f.outputs {
+			go func() { _, _ = io.Copy(io.Discard, os.NewFile(uintptr(fd), "")) }()
+		}
+	}
+	f.report <- line
+	started <- struct{}{}
+}
+
+func (f *logFilter) hasEnded() bool {
+	select {
+	case <-f.ended:
+		return true
+	default:
+		return false
+	}
+}
+
+// These are the ways in which a filter ends early. They complete a sentence.
+var (
+	errKilled      = errors.New("was killed")
+	errKilledEarly = errors.New("was killed as it started")
+	errFailed      = errors.New("has failed") // it has logged the error, which another filter would have too
+)
+
+// runFilter runs one filter until it exits, and returns its last line.
+func (f *logFilter) runFilter(ready chan<- struct{}) (line string, _ error) {
+	var input, progress [2]int
+	if err := errors.Join(syscall.Pipe2(input[:], syscall.O_CLOEXEC), syscall.Pipe2(progress[:], syscall.O_CLOEXEC)); err != nil {
+		return "", fmt.Errorf("cannot start: %w", err)
+	}
+	attr := &syscall.ProcAttr{Env: f.env, Sys: &syscall.SysProcAttr{Setpgid: true}}
+	for _, fd := range []int{input[0], f.log[0], f.log[1], f.outputs[0], f.outputs[1], progress[1], f.backup[0], f.backup[1]} {
+		attr.Files = append(attr.Files, uintptr(fd))
 	}
 	_, err := syscall.ForkExec(maskProgram(), []string{maskProgram()}, attr)
-	return err
+	_, _ = syscall.Close(input[0]), syscall.Close(progress[1]) // only the filter uses these ends
+	end, reports, exited := os.NewFile(uintptr(input[1]), ""), os.NewFile(uintptr(progress[0]), ""), make(chan struct{})
+	defer reports.Close()
+	defer close(exited)
+	go func() {
+		defer end.Close()
+		select {
+		case <-f.ended:
+			_, _ = end.Write(f.end) // fails only if the filter has stopped
+		case <-exited:
+		}
+	}()
+	if err != nil {
+		return "", fmt.Errorf("cannot start: %w", err)
+	}
+	const readyByte, failedByte = 0, 1
+	first := make([]byte, 1)
+	if n, _ := reports.Read(first); n == 0 {
+		return "", errKilledEarly
+	} else if first[0] == readyByte && ready != nil {
+		ready <- struct{}{}
+	}
+	switch report, _ := io.ReadAll(reports); { // an error leaves the line incomplete
+	case first[0] == failedByte || bytes.HasSuffix(report, []byte{failedByte}):
+		return "", errFailed
+	case !bytes.HasSuffix(report, []byte("\n")):
+		return "", errKilled
+	default:
+		return string(report), nil
+	}
 }
 
-// watch waits until the filter exits. If that is too early, it discards the output, so that the command does not block.
-func (f *logFilter) watch(reports *os.File, startErr error, outputs ...int) {
-	line, _ := io.ReadAll(reports) // an error leaves the line incomplete
-	if bytes.HasSuffix(line, []byte("\n")) {
-		f.marks <- string(line)
-		return
-	}
-	cause := "has stopped"
-	if startErr != nil {
-		cause = "cannot start: " + startErr.Error()
-	}
-	_, _ = syscall.Write(f.log[1], []byte("entrypoint: the rest of the log is left out, because the process that masks secrets "+cause+"\n"))
-	for _, fd := range outputs {
-		go func() { _, _ = io.Copy(io.Discard, os.NewFile(uintptr(fd), "")) }()
-	}
-	f.marks <- ""
-}
-
-// stop waits until the filter has copied all output and checked the results. It returns the marks of their secrets, if it could check them.
+// stop waits until the filter has copied all output and made its checks. It returns the filter's last line, or "".
 // Later messages go straight to the log, because the controller must get an oversized termination message unchanged.
-func (f *logFilter) stop(results []messageEntry) (marks string, checked bool) {
-	_, _ = f.results.Write(encodeJSON(results)) // the writes fail only if the filter has stopped
-	_ = f.results.Close()
-	line := <-f.marks
+func (f *logFilter) stop(results []messageEntry, started int64) string {
+	f.end = fmt.Appendf(nil, `{"results":%s,"started":%d}`, encodeJSON(results), started)
+	close(f.ended)
+	line := <-f.report
 	_, _ = syscall.Dup3(f.log[0], 1, 0), syscall.Dup3(f.log[1], 2, 0) // both descriptors are open
-	return strings.TrimSpace(line), line != ""
+	return line
 }
 
 // startMasking returns nil if the step has no -mask flag.
@@ -122,8 +195,8 @@ func (s *stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) 
 	return f, errors.Join(err, os.Setenv("MILLRACE_MASK", maskProgram()))
 }
 
-// stopMasking adds to exit what the filter has found in the step's results.
-func (s *stepRunner) stopMasking(f *logFilter, exit stepExit) stepExit {
+// stopMasking adds to exit what the filter has found in the step's results, and in the files that have changed since started.
+func (s *stepRunner) stopMasking(f *logFilter, started int64, exit stepExit) stepExit {
 	if f == nil {
 		return exit
 	}
@@ -138,8 +211,8 @@ func (s *stepRunner) stopMasking(f *logFilter, exit stepExit) stepExit {
 		written, _ := s.filterDeclaredResults(message)
 		results = append(results, written...)
 	}
-	marks, checked := f.stop(results)
-	exit.secretMarks, exit.hasSecrets = marks, marks != "" || !checked && len(results) > 0
+	marks, files, checked := strings.Cut(strings.TrimSuffix(f.stop(results, started), "\n"), "\t")
+	exit.secretMarks, exit.secretFiles, exit.hasSecrets = marks, files, marks != "" || !checked && len(results) > 0
 	if exit.hasSecrets && s.resultsInSidecar {
 		_ = overwriteFile(s.postFile+secretsSuffix, "") // if this fails, so does the post file, and the sidecar prints nothing
 	}

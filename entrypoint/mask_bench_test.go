@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -76,6 +77,22 @@ func BenchmarkMaskedStart(b *testing.B) {
 			}
 			b.ReportMetric(slices.Sorted(slices.Values(added))[len(added)/2], "added-ms")
 			b.ReportMetric(slices.Max(memory), "anonymous-MiB")
+		})
+	}
+}
+
+// BenchmarkWorkspaceSearch runs a step whose workspace is Go's source tree. Its files count as changed only with -all_files.
+func BenchmarkWorkspaceSearch(b *testing.B) {
+	root, err := exec.Command("go", "env", "GOROOT").Output()
+	must(b, err)
+	for _, flag := range []string{"-all_files=false", "-all_files"} {
+		b.Run(flag, func(b *testing.B) {
+			for b.Loop() {
+				c := newMaskedPod(b, 1).masked("true", []string{"TOKEN=" + rand.Text()})
+				shared := "-shared=" + strings.TrimSpace(string(root)) + "/src="
+				c.Args = slices.Insert(c.Args, slices.Index(c.Args, "-explain")+1, "-mask", shared, "-mask", "-search", "-mask", flag)
+				c.wantExit(0)
+			}
 		})
 	}
 }

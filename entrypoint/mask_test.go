@@ -197,8 +197,7 @@ func TestStepPassesWithoutALeakIfMaskingCannotWork(t *testing.T) {
 		script, want string
 	}{
 		"no program":         {func(p maskedPod) error { return os.Remove(p.path("bin", "mask")) }, "", leftOut + "cannot start"},
-		"no state directory": {func(p maskedPod) error { return os.Remove(p.path("mask")) }, "", leftOut + "has stopped"},
-		"killed":             {func(maskedPod) error { return nil }, "kill -9 " + filterPID + ";", leftOut + "has stopped"},
+		"no state directory": {func(p maskedPod) error { return os.Remove(p.path("mask")) }, "", leftOut + "has failed"},
 		"unreadable secret":  {func(p maskedPod) error { return os.Chmod(p.path("secret", "key"), 0) }, "", "defaultMode or the pod's fsGroup"},
 	} {
 		t.Run(name, func(t *testing.T) {

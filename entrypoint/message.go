@@ -58,10 +58,10 @@ func (s *stepRunner) writeMessage(exit stepExit) error {
 	if err != nil {
 		return errors.Join(err, s.writeEntries(s.withErrorEntry(s.withOutdatedEntry(status, unreported), err, exit), false))
 	}
+	all = s.withEntryIfRoom(s.withEntryIfRoom(all, "Secrets", exit.secretMarks), "Files", exit.secretFiles)
 	if !exit.commandRan {
 		return errors.Join(s.writeEntries(s.withOptionalEntry(all, "Writes", exit.writes), false), s.saveReportedResults(all, unreported))
 	}
-	all = s.withSecretMarks(all, exit.secretMarks)
 	// The report is left out if it would take the room of a result.
 	if more := append(slices.Clip(all), messageEntry{"Edits", exit.edits, internalEntry}); len(s.edits) > 0 && len(s.encodeMessage(more)) <= s.maxMessageBytes {
 		all = more
@@ -77,18 +77,18 @@ func (s *stepRunner) writeMessage(exit stepExit) error {
 // podMessageBytes is what the kubelet divides among the termination messages of a pod's containers.
 const podMessageBytes = 12 << 10
 
-// withSecretMarks appends the marks, unless that could decide whether the message fits, with any number of injected containers.
-func (s *stepRunner) withSecretMarks(entries []messageEntry, marks string) []messageEntry {
-	if marks == "" {
+// withEntryIfRoom appends an internal entry, unless that could decide whether the message fits, with any number of injected containers.
+func (s *stepRunner) withEntryIfRoom(entries []messageEntry, key, value string) []messageEntry {
+	if value == "" {
 		return entries
 	}
-	more := append(slices.Clip(entries), messageEntry{"Secrets", marks, internalEntry})
+	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
 	before, after := len(s.encodeMessage(entries)), len(s.encodeMessage(more))
 	goesToLog := before > s.maxMessageBytes && after <= s.maxOverflowBytes
 	if goesToLog || after <= s.maxMessageBytes && podMessageBytes/before == podMessageBytes/after {
 		return more
 	}
-	return s.withOptionalEntry(entries, "Secrets", marks)
+	return s.withOptionalEntry(entries, key, value)
 }
 
 // withOptionalEntry appends an internal entry only if the message is sure to stay whole. -max_message does not count the containers

@@ -36,6 +36,7 @@ type stepExit struct {
 
 	hasSecrets  bool   // the results contain a secret, or could not be checked
 	secretMarks string // identify those secrets, if they are known
+	secretFiles string // where the step has left secrets in shared volumes, if the filter has searched them
 }
 
 // commandExited reports whether the command ran and did not time out. Only then can onError apply.
@@ -59,13 +60,14 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 	}
 	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
-		return s.recordExit(s.stopMasking(filter, exitForWaitError(err)))
+		return s.recordExit(s.stopMasking(filter, 0, exitForWaitError(err)))
 	}
 	s.inheritedResultValues, s.postponedResults = s.readInheritedResults()
 	s.symlinkedResultValues = s.readLinkedResults()
 	earliestExit := time.Now().Add(s.minLifetime)
 	checkEdits := edits.Check(s.edits)
-	exit := s.stopMasking(filter, s.runWithBreakpoints(signals))
+	started := time.Now().Unix()
+	exit := s.stopMasking(filter, started, s.runWithBreakpoints(signals))
 	exit.edits = checkEdits()
 	status := s.recordExit(exit)
 	switch {

@@ -100,7 +100,7 @@ func (s sidecarSupervisor) run(signals <-chan os.Signal) int {
 			logf("not starting the sidecar: %v", err)
 			return exitStartError
 		}
-		defer filter.stop(nil)
+		defer filter.stop(nil, 0)
 	}
 	pid, err := startInThisGroup(s.command)
 	if err != nil {

@@ -2,7 +2,7 @@ package main
 
 import (
 	"encoding/base64"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"net/url"
 	"slices"
 	"strings"
@@ -29,14 +29,13 @@ func isText(data string) bool {
 	return data != "" && utf8.ValidString(data) && !strings.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) })
 }
 
-// decodeJSON returns the JSON value that starts text.
-func decodeJSON(text string) (value any) {
-	decoder := json.NewDecoder(strings.NewReader(text))
-	decoder.UseNumber()
-	if decoder.Decode(&value) != nil {
-		return nil
-	}
-	return value
+func jsonDecoder(text string) *jsontext.Decoder {
+	return jsontext.NewDecoder(strings.NewReader(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
+
+func isJSON(text string) bool {
+	d := jsonDecoder(text)
+	return d.SkipValue() == nil && d.InputOffset() == int64(len(text))
 }
 
 // decodeYAMLBlock returns the indented lines that start text, without their indentation.
@@ -64,9 +63,12 @@ func withUnescaped(texts []string) (all []string) {
 	for _, text := range texts {
 		readings := []string{text}
 		if strings.ContainsAny(text, `%\&`) {
-			unquoted, _ := decodeJSON(`"` + text + `"`).(string)
+			unquoted, err := jsontext.AppendUnquote(nil, `"`+text+`"`)
+			if err != nil {
+				unquoted = nil
+			}
 			entities := strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">", "&quot;", `"`, "&apos;", "'")
-			readings = append(readings, percentDecode(text), unquoted, entities.Replace(text))
+			readings = append(readings, percentDecode(text), string(unquoted), entities.Replace(text))
 		}
 		for _, reading := range readings {
 			if !slices.Contains(all, reading) {

@@ -1,9 +1,9 @@
 package main
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
+	"iter"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -19,7 +19,8 @@ type credential struct {
 type credentialFinder struct {
 	secretName, publicName, assignment, netrc, login, userName, slashedPassword, namedValue *regexp.Regexp
 
-	depth int // how many encodings and JSON strings enclose the text
+	depth int              // how many encodings and JSON strings enclose the text
+	emit  func(credential) // a large Secret has too many credentials to collect them
 }
 
 // maxDepth bounds the work for a value. A password in a Docker config in an encoded Secret manifest has a depth of 3.
@@ -43,95 +44,116 @@ func (f credentialFinder) isSecretName(name string) bool {
 	return f.secretName.MatchString(name) && !f.publicName.MatchString(name)
 }
 
-// find returns the credentials in value. If value is base64, those include the decoded text and its credentials.
-func (f credentialFinder) find(value string) []credential {
-	if f.depth++; f.depth > maxDepth || !utf8.ValidString(value) {
-		return nil
-	}
-	return f.appendDecoded(f.findInText(value), value)
+// each passes the credentials in value to emit. If value is base64, those include the decoded text and its credentials.
+func (f credentialFinder) each(value string, emit func(credential)) {
+	f.emit = emit
+	f.find(value)
 }
 
-// appendDecoded appends the text that encoded holds in base64, if any, and the credentials in that text.
-func (f credentialFinder) appendDecoded(found []credential, encoded string) []credential {
+func (f credentialFinder) find(value string) {
+	if f.depth++; f.depth <= maxDepth && utf8.ValidString(value) {
+		f.findInText(value)
+		f.findEncoded(value)
+	}
+}
+
+// findEncoded emits the text that encoded holds in base64, if any, and the credentials in that text.
+func (f credentialFinder) findEncoded(encoded string) {
 	if text := decodeBase64(encoded); isText(text) {
-		return append(append(found, credential{texts: []string{text}}), f.find(text)...)
+		f.emit(credential{texts: []string{text}})
+		f.find(text)
 	}
-	return found
 }
 
-// appendCredential appends a credential, what it decodes to, and the secret part of a credential such as "Bearer X".
-func (f credentialFinder) appendCredential(found []credential, name string, readings ...string) []credential {
+// emitCredential emits a credential, what it decodes to, and the secret part of a credential such as "Bearer X".
+func (f credentialFinder) emitCredential(name string, readings ...string) {
+	emit := f.emit
+	f.emit = func(c credential) {
+		c.certain = true
+		emit(c)
+	}
 	readings = withUnescaped(readings)
-	first := len(found)
-	found = append(found, credential{name: name, texts: readings})
+	f.emit(credential{name: name, texts: readings})
 	for _, text := range readings {
-		found = f.appendLogin(f.appendDecoded(found, text), text)
+		f.findEncoded(text)
+		f.findLogin(text)
 		if login := decodeBase64(text); strings.HasSuffix(name, "auth") && isText(login) { // user:password, for Docker or npm
 			_, password, _ := strings.Cut(login, ":")
-			found = append(append(found, credential{name: "password", texts: []string{password}}), f.find(password)...)
+			f.emit(credential{name: "password", texts: []string{password}})
+			f.find(password)
 		}
 	}
-	for i := first; i < len(found); i++ {
-		found[i].certain = true
-	}
-	return found
 }
 
-// appendNested appends the credentials in a field that is not itself a secret. It leaves out guesses, such as the tag of image:tag.
-func (f credentialFinder) appendNested(found []credential, text string) []credential {
-	return append(found, slices.DeleteFunc(f.find(text), func(c credential) bool { return !c.certain })...)
+// findNested emits the credentials in a field that is not itself a secret. It leaves out guesses, such as the tag of image:tag.
+func (f credentialFinder) findNested(text string) {
+	f.each(text, func(c credential) {
+		if c.certain {
+			f.emit(c)
+		}
+	})
 }
 
-func (f credentialFinder) findInText(text string) (found []credential) {
+func (f credentialFinder) findInText(text string) {
 	switch trimmed := strings.Trim(text, whitespace); {
-	case strings.IndexAny(trimmed, "{[") == 0 && json.Valid([]byte(text)):
-		return f.appendJSON(nil, "", decodeJSON(text))
+	case strings.IndexAny(trimmed, "{[") == 0 && isJSON(trimmed):
+		f.findInJSON("", jsonDecoder(trimmed))
+		return
 	case strings.HasPrefix(trimmed, "-----BEGIN ") && strings.Contains(text, "PRIVATE KEY"):
-		found = append(found, credential{texts: []string{text}, certain: true})
+		f.emit(credential{texts: []string{text}, certain: true})
 	case strings.Contains(text, "machine ") || strings.HasPrefix(text, "default"):
-		for _, match := range f.netrc.FindAllStringSubmatch(text, -1) {
-			found = f.appendCredential(found, "password", match[1], strings.Trim(match[1], `"`))
+		for match := range submatches(f.netrc, text) {
+			f.emitCredential("password", match[1], strings.Trim(match[1], `"`))
 		}
 	default:
 		if user, password, ok := strings.Cut(trimmed, ":"); ok && isPlaceholder(password) && f.isToken(user, true) {
-			found = append(found, credential{texts: []string{user}})
+			f.emit(credential{texts: []string{user}})
 		}
 	}
-	for _, match := range f.namedValue.FindAllStringSubmatch(text, -1) {
+	for match := range submatches(f.namedValue, text) {
 		if f.isSecretName(match[1]) {
-			found = f.appendCredential(found, match[1], readingsOf(match[2], false)...)
+			f.emitCredential(match[1], readingsOf(match[2], false)...)
 		}
 	}
 	for line := range strings.Lines(text) {
 		text = text[len(line):]
-		found = f.appendLine(found, strings.Trim(line, whitespace), text)
+		f.findInLine(strings.Trim(line, whitespace), text)
 	}
-	return found
+}
+
+// submatches is like FindAllStringSubmatch, without holding all matches. The expression must not match an empty text.
+func submatches(re *regexp.Regexp, text string) iter.Seq[[]string] {
+	return func(yield func([]string) bool) {
+		for at := re.FindStringIndex(text); at != nil && yield(re.FindStringSubmatch(text[at[0]:at[1]])); at = re.FindStringIndex(text) {
+			text = text[at[1]:]
+		}
+	}
 }
 
 // maxFieldsPerLine bounds the work for a line, because each field's text may extend to the end of the line.
 const maxFieldsPerLine = 32
 
-func (f credentialFinder) appendLine(found []credential, line, nextLines string) []credential {
+func (f credentialFinder) findInLine(line, nextLines string) {
 	if !strings.ContainsAny(line, "=:> ") { // as in most lines of a key
-		return found
+		return
 	}
 	for _, at := range f.assignment.FindAllStringSubmatchIndex(line, maxFieldsPerLine) {
 		switch name, rest := line[at[2]:at[3]], line[at[1]:]; {
 		case !f.isSecretName(name):
 			if text := decodeBase64(strings.Trim(rest, `"',`)); isText(text) {
-				found = f.appendNested(found, text)
+				f.findNested(text)
 			}
 		case strings.Trim(rest, "|>-+={[") != "": // not a YAML block or padding
-			found = f.appendCredential(found, name, readingsOf(rest, line[at[1]-1] == '=')...)
+			f.emitCredential(name, readingsOf(rest, line[at[1]-1] == '=')...)
 		case strings.ContainsAny(rest, "|>"):
-			found = f.appendCredential(found, name, decodeYAMLBlock(nextLines))
+			f.emitCredential(name, decodeYAMLBlock(nextLines))
 		}
 	}
 	if at := strings.Index(line, `{"`); at >= 0 {
-		found = f.appendJSON(found, "", decodeJSON(line[at:]))
+		f.findInJSON("", jsonDecoder(line[at:]))
 	}
-	return f.appendURLLogins(f.appendLogin(found, line), line)
+	f.findLogin(line)
+	f.findURLLogins(line)
 }
 
 // readingsOf returns the possible values of a field that starts text. If endsAtSpace is set, another field may follow after a space.
@@ -151,28 +173,58 @@ func readingsOf(text string, endsAtSpace bool) []string {
 	return readings
 }
 
-func (f credentialFinder) appendJSON(found []credential, name string, node any) []credential {
-	switch node := node.(type) {
-	case map[string]any:
-		for name, child := range node {
-			if variable, ok := node["name"].(string); ok && name == "value" {
-				name = variable
-			}
-			found = f.appendJSON(found, name, child)
-		}
-	case []any:
-		for _, child := range node {
-			found = f.appendJSON(found, name, child)
-		}
-	case json.Number:
-		if f.isSecretName(name) {
-			found = append(found, credential{texts: []string{node.String()}})
-		}
-	case string:
-		if f.isSecretName(name) {
-			found = f.appendCredential(found, name, node)
-		}
-		found = f.appendNested(found, node)
+// findInJSON reads the decoder's next value, which is that of the field name. It stops at the first error.
+func (f credentialFinder) findInJSON(name string, d *jsontext.Decoder) (ok bool) {
+	token, err := d.ReadToken()
+	if err != nil {
+		return false
 	}
-	return found
+	switch token.Kind() {
+	case '{':
+		return f.findInObject(d)
+	case '[':
+		for d.PeekKind() != ']' {
+			if !f.findInJSON(name, d) {
+				return false
+			}
+		}
+		_, err = d.ReadToken()
+	case '0':
+		if f.isSecretName(name) {
+			f.emit(credential{texts: []string{token.String()}})
+		}
+	case '"':
+		text := token.String()
+		if f.isSecretName(name) {
+			f.emitCredential(name, text)
+		}
+		f.findNested(text)
+	default: // null and booleans
+	}
+	return err == nil
+}
+
+// findInObject reads an object after its opening brace. Its field "name" says what its field "value" is, in either order.
+func (f credentialFinder) findInObject(d *jsontext.Decoder) (ok bool) {
+	variable, value := "value", ""
+	for {
+		token, err := d.ReadToken()
+		if err != nil || token.Kind() == '}' {
+			if value != "" {
+				f.findInJSON(variable, jsonDecoder(value))
+			}
+			return err == nil
+		}
+		switch name := token.String(); {
+		case name == "name" && d.PeekKind() == '"':
+			token, _ = d.ReadToken() // the next read repeats an error
+			variable = token.String()
+			f.findNested(variable)
+		case name == "value" && d.PeekKind() != '{':
+			raw, _ := d.ReadValue()
+			value = string(raw)
+		case !f.findInJSON(name, d):
+			return false
+		}
+	}
 }

@@ -78,9 +78,7 @@ func FuzzCredentialIsFoundAfterAnyText(f *testing.F) {
 	finder := newCredentialFinder()
 	f.Fuzz(func(t *testing.T, before string) {
 		var texts []string
-		for _, c := range finder.find(strings.ToValidUTF8(before, "") + "\ntoken: " + inBase64("Zq7t0ken")) {
-			texts = append(texts, c.texts...)
-		}
+		finder.each(strings.ToValidUTF8(before, "")+"\ntoken: "+inBase64("Zq7t0ken"), func(c credential) { texts = append(texts, c.texts...) })
 		require.Contains(t, strings.Join(texts, "\n"), "Zq7t0ken")
 	})
 }

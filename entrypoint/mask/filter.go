@@ -1,9 +1,7 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"time"
 
@@ -25,23 +23,33 @@ const (
 // An output is the command's stdout or stderr.
 type output struct {
 	stream
+	journal  *journal
 	fd       int // -1 after EOF
 	log      *os.File
 	lastRead time.Time
 }
 
-// filterOutput copies the command's output to the log until the entrypoint sends the results.
-// It returns the secrets in those results.
-func filterOutput(known *secrets) (inResults []string, _ error) {
+// openOutputs returns the command's outputs. It logs what a killed filter has left in their journals.
+func openOutputs(known *secrets) ([]*output, error) {
 	// If both pipes have data, stderr goes first, because `set -x` prints a command there before it runs.
 	outputs := []*output{{fd: commandStderrFD, log: os.Stderr}, {fd: commandStdoutFD, log: os.Stdout}}
-	for _, o := range outputs {
+	for i, o := range outputs {
 		if err := unix.SetNonblock(o.fd, true); err != nil {
 			return nil, err
 		}
 		_, _ = unix.FcntlInt(uintptr(o.fd), unix.F_SETPIPE_SZ, pipeSize) // a failure only costs speed
+		var n int
+		o.journal = &known.backup.journals[i]
+		if o.stream, n = o.journal.resume(); n > 0 {
+			o.print(o.mask(known.matcher(), o.journal.chunk[:n], false))
+		}
+		o.journal.commit(&o.stream, readSize)
 	}
-	buffer := make([]byte, readSize)
+	return outputs, nil
+}
+
+// filterOutput copies the command's output to the log until the entrypoint reports the step's end.
+func filterOutput(outputs []*output, known *secrets) error {
 	for {
 		timeout := refreshInterval
 		if outputs[0].canRelease() || outputs[1].canRelease() {
@@ -53,21 +61,22 @@ func filterOutput(known *secrets) (inResults []string, _ error) {
 		case errors.Is(err, unix.EINTR):
 			continue
 		case err != nil:
-			return nil, os.NewSyscallError("poll", err)
+			return os.NewSyscallError("poll", err)
 		case ready[2].Revents != 0:
-			return finish(outputs, buffer, known)
+			return finish(outputs, known)
 		case n == 0:
 			err = known.refresh()
 		}
 		for i, o := range outputs {
 			if ready[i].Revents != 0 && err == nil {
-				_, err = o.copy(buffer, known)
+				_, err = o.copy(known)
 			} else if o.canRelease() && time.Since(o.lastRead) >= releaseDelay {
 				o.print(o.release())
+				o.journal.commit(&o.stream, 0)
 			}
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 }
@@ -75,11 +84,11 @@ func filterOutput(known *secrets) (inResults []string, _ error) {
 func readable(fd int) unix.PollFd { return unix.PollFd{Fd: int32(fd), Events: unix.POLLIN} }
 
 // copy masks what one read returns. It reports 0 bytes if the pipe is empty or closed.
-func (o *output) copy(buffer []byte, known *secrets) (int, error) {
+func (o *output) copy(known *secrets) (int, error) {
 	if o.fd < 0 {
 		return 0, nil
 	}
-	n, err := unix.Read(o.fd, buffer)
+	n, err := unix.Read(o.fd, o.journal.chunk[:])
 	switch {
 	case errors.Is(err, unix.EAGAIN):
 		return 0, nil
@@ -92,7 +101,8 @@ func (o *output) copy(buffer []byte, known *secrets) (int, error) {
 	if err := known.refresh(); err != nil {
 		return 0, err
 	}
-	o.print(o.mask(known.matcher(), buffer[:n], false))
+	o.print(o.mask(known.matcher(), o.journal.chunk[:n], false))
+	o.journal.commit(&o.stream, n)
 	o.lastRead = time.Now()
 	return n, nil
 }
@@ -104,20 +114,16 @@ func (o *output) print(text []byte) {
 	}
 }
 
-// finish copies the output that is left in the pipes, and returns the secrets in the results.
-func finish(outputs []*output, buffer []byte, known *secrets) ([]string, error) {
-	var results []result
-	if err := json.NewDecoder(os.Stdin).Decode(&results); err != nil {
-		return nil, fmt.Errorf("reading the step's results: %w", err)
-	}
+// finish copies the output that is left in the pipes.
+func finish(outputs []*output, known *secrets) error {
 	if err := known.refresh(); err != nil {
-		return nil, err
+		return err
 	}
 	for _, o := range outputs {
 		for left := maxPipeSize; left > 0; { // a background process could refill the pipe forever
-			n, err := o.copy(buffer, known)
+			n, err := o.copy(known)
 			if err != nil {
-				return nil, err
+				return err
 			}
 			if n == 0 {
 				break
@@ -126,7 +132,8 @@ func finish(outputs []*output, buffer []byte, known *secrets) ([]string, error) 
 		}
 		if len(o.held)+len(o.decorations.partial) > 0 {
 			o.print(o.mask(known.matcher(), nil, true))
+			o.journal.commit(&o.stream, 0)
 		}
 	}
-	return secretsIn(results, known), nil
+	return nil
 }

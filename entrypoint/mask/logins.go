@@ -37,32 +37,31 @@ func isPlaceholder(password string) bool {
 	return slices.Contains([]string{"", "x", "X", "x-oauth-basic"}, password)
 }
 
-// appendLogin appends the secret of a header, a .pgpass line or user:password.
-func (f credentialFinder) appendLogin(found []credential, text string) []credential {
+// findLogin emits the secret of a header, a .pgpass line or user:password.
+func (f credentialFinder) findLogin(text string) {
 	if match := f.login.FindStringSubmatch(text); match != nil {
-		return f.appendDecoded(append(found, credential{texts: match[1:]}), match[1])
+		f.emit(credential{texts: match[1:]})
+		f.findEncoded(match[1])
 	}
-	return found
 }
 
-// appendURLLogins appends the password of each URL in line, and each user that is a token.
-func (f credentialFinder) appendURLLogins(found []credential, line string) []credential {
+// findURLLogins emits the password of each URL in line, and each user that is a token.
+func (f credentialFinder) findURLLogins(line string) {
 	parts := strings.Split(line, "://")
 	for i, rest := range parts[1:] {
 		authority, _, _ := strings.Cut(rest, "/")
 		if match := f.slashedPassword.FindStringSubmatch(rest); match != nil {
-			found = f.appendCredential(found, "password", match[1])
+			f.emitCredential("password", match[1])
 		}
 		// An @ may also be in the password, or in text after the URL.
 		for _, end := range []int{strings.IndexByte(authority, '@'), strings.LastIndexByte(authority, '@')} {
 			user, password, _ := strings.Cut(authority[:max(0, end)], ":")
 			if !strings.ContainsAny(user, " ?\"") && f.isToken(percentDecode(user), isPlaceholder(password) && !strings.HasSuffix(parts[i], "ssh")) {
-				found = f.appendCredential(found, "", user)
+				f.emitCredential("", user)
 			}
 			if isMaskable(password) || !isPlaceholder(password) && end == strings.LastIndexByte(authority, '@') {
-				found = f.appendCredential(found, "password", password)
+				f.emitCredential("password", password)
 			}
 		}
 	}
-	return found
 }

@@ -6,32 +6,37 @@
 // The entrypoint starts the first form. A step runs the second, to register a value. The container that saves build caches
 // runs the third, to look for the secrets of all steps in files; see serveScans.
 //
-//	mask filter [-last | -alone] [-message FILE] [-explain] [-all] [-value VALUE]... [-public PATH=COPY]... [PATH]...
+//	mask filter [-last | -alone] [-message FILE] [-explain] [-all] [-shared DIRECTORY=SUBPATH]... [-earlier LIST] [-search [-all_files]] SOURCES
 //	mask < VALUE
-//	mask scan -state DIRECTORY [-only_named] [-value VALUE]... [-public PATH=COPY]... [PATH]...
+//	mask scan -state DIRECTORY [-only_named] [-incomplete] SOURCES
+//
+// SOURCES is [-value VALUE]... [-variables NAMES]... [-public PATH=COPY]... [PATH]...
 //
 // The first and the third form get their arguments in the variables MILLRACE_MASK_ARG_0, MILLRACE_MASK_ARG_1 and so on,
 // so that a step's `pkill -f` cannot match them.
 //
 // # Protocol
 //
-//  1. The secrets are the files at or below each PATH, the variables whose names start with
+//  1. The secrets are the files at or below each PATH, the variables in NAMES and those whose names start with
 //     MILLRACE_SECRET_N_, each VALUE and the registered values. With -public, a file that has the same content
 //     at or below COPY is no secret. Without -all, nor is what a [publicFinder] recognizes.
+//     LIST locates further secrets in the -shared directories; see package secretfiles.
 //  2. The filters of a pod start in the order of their steps, before any command runs. Each takes the
 //     earlier steps' secrets from the state directory and leaves them, with its own, for the next
 //     filter. With -last, it leaves nothing. With -alone, as in a sidecar, it does not use the state directory.
 //  3. The filter copies descriptor 3 to its standard output, and 4 to its standard error. After each
 //     read it looks for changed secrets, so a value is known before any output that contains it is
 //     copied. It never forgets a value.
-//  4. Standard input receives the step's results, as a termination message. At its end, the filter
-//     copies the remaining output without waiting for background processes.
-//  5. The filter writes one byte to descriptor 5 when it is ready. When it has copied all output, it writes a
-//     line with the marks of the secrets in the results; see package secretmarks. After an error it copies nothing more.
-//  6. The filter adds its own remarks to the log only with -explain.
+//  4. Standard input receives a [stepEnd]. The filter then copies the remaining output without waiting for background processes.
+//  5. The filter writes a 0 to descriptor 5 when it is ready, and a 1 after an error. When it has copied all output, it writes a line with the marks
+//     of the secrets in the results (see package secretmarks), a tab and, with -search, the locations of those in the changed files.
+//  6. Descriptors 6 and 7 are a pair of sockets, which hold a [backup]. If a filter is killed, the next one continues from there.
+//     It loses no secret and no output, but may repeat the output of the last read.
+//  7. The filter adds its own remarks to the log only with -explain.
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -40,9 +45,11 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
+	"millrace/internal/base/secretfiles"
 	"millrace/internal/base/secretmarks"
 )
 
@@ -51,6 +58,8 @@ const (
 	commandStdoutFD = 3
 	commandStderrFD = 4
 	progressFD      = 5
+	backupSendFD    = 6
+	backupReceiveFD = 7
 )
 
 func main() {
@@ -70,7 +79,12 @@ func run(args []string) error {
 		return errors.New(`$MILLRACE_MASK takes no arguments; pass the value on standard input, as in: token=$(get-token | "$MILLRACE_MASK")`)
 	}
 	if args = argsFromEnvironment(); len(args) > 0 && args[0] == "filter" {
-		return runFilter(stateDir, args[1:])
+		if err = runFilter(stateDir, args[1:]); err != nil {
+			logf("%v", err)
+			_, _ = unix.Write(progressFD, []byte{1}) // otherwise the entrypoint only restarts the filter in vain
+			os.Exit(1)
+		}
+		return nil
 	} else if len(args) > 0 && args[0] == "scan" {
 		return runScan(args[1:])
 	}
@@ -100,6 +114,7 @@ func runFilter(stateDir string, args []string) error {
 	explain := flags.Bool("explain", false, "log what is not masked")
 	all := flags.Bool("all", false, "also mask user names, host names and the other parts of a Secret that are usually public")
 	message := flags.String("message", "", "a sidecar's termination message, which is masked at the end")
+	shared := defineWorkspaceFlags(flags)
 	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
@@ -109,31 +124,107 @@ func runFilter(stateDir string, args []string) error {
 	}
 	known := newSecrets(stateDir)
 	known.explain, known.public.disabled = *explain, *all
-	given.addTo(known)
-	if err := known.load(*last); err != nil {
+	if err := loadSecrets(known, given, shared, *last); err != nil {
+		return err
+	}
+	outputs, err := openOutputs(known)
+	if err != nil {
 		return err
 	}
 	if _, err := unix.Write(progressFD, []byte{0}); err != nil {
 		return err
 	}
-	inResults, err := filterOutput(known)
-	if err != nil {
+	if err := filterOutput(outputs, known); err != nil {
 		return err
 	}
 	if err := maskMessage(*message, known); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(os.NewFile(progressFD, "progress"), secretmarks.Of(inResults...))
+	return reportEnd(known, shared, *last)
+}
+
+// loadSecrets gives known its secrets and its backup.
+func loadSecrets(known *secrets, given sources, shared *workspaces, last bool) error {
+	earlier, err := openBackup()
+	if err != nil {
+		return err
+	}
+	if earlier != nil {
+		defer func(explain bool) { known.explain = explain }(known.explain)
+		known.explain, known.backup = false, earlier                 // the first filter has made the remarks
+		shared.allFiles = shared.allFiles || len(shared.earlier) > 0 // the step may have moved those files
+		err := earlier.restore(known)
+		given.addTo(known)
+		return errors.Join(err, known.refresh())
+	}
+	given.addTo(known)
+	shared.readEarlier(known)
+	if err := known.load(last); err != nil {
+		return err
+	}
+	if known.backup, err = createBackup(); err != nil {
+		return err
+	}
+	if err := known.refresh(); err != nil {
+		return err
+	}
+	return known.backup.publish()
+}
+
+// A stepEnd is what the entrypoint reports when the command has exited.
+type stepEnd struct {
+	Results []result `json:"results"`
+	Started int64    `json:"started"` // when the command could start, in seconds since the epoch; 0 if it did not run
+}
+
+func reportEnd(known *secrets, shared *workspaces, last bool) error {
+	var end stepEnd
+	if err := json.NewDecoder(os.Stdin).Decode(&end); err != nil {
+		return fmt.Errorf("reading the step's results: %w", err)
+	}
+	marks, locations := secretmarks.Of(secretsIn(end.Results, known)...), ""
+	if shared.search && end.Started != 0 {
+		locations = shared.report(known, time.Unix(end.Started, 0))
+	}
+	if last { // the container that saves caches needs these values, and no further command can read them
+		for _, value := range known.located {
+			if err := appendRegistered(known.stateDir, value); err != nil {
+				return err
+			}
+		}
+	}
+	_, err := fmt.Fprintf(os.NewFile(progressFD, "progress"), "%s\t%s\n", marks, locations)
 	return err
+}
+
+func defineWorkspaceFlags(flags *flag.FlagSet) *workspaces {
+	w := &workspaces{}
+	flags.BoolVar(&w.search, "search", false, "report where the step leaves secrets in the shared directories")
+	flags.BoolVar(&w.allFiles, "all_files", false, "also search the files that the step has not changed")
+	flags.Func("shared", "`DIRECTORY=SUBPATH`: a mount of a volume that other tasks use, with = in SUBPATH as %3D", func(value string) error {
+		dir, subPath, _ := strings.CutLast(value, "=")
+		w.mounts = append(w.mounts, mount{dir: filepath.Clean(dir), subPath: strings.ReplaceAll(subPath, "%3D", "=")})
+		return nil
+	})
+	flags.Func("earlier", "the `list` of the secrets that earlier tasks have left", func(value string) error {
+		w.earlier = secretfiles.Locations(value)
+		return nil
+	})
+	return w
 }
 
 func runScan(args []string) error {
 	flags := flag.NewFlagSet("scan", flag.ContinueOnError)
 	stateDir := flags.String("state", "", "the `directory` with the registered values")
 	onlyNamed := flags.Bool("only_named", false, "look only at the files that a request names")
+	incomplete := flags.Bool("incomplete", false, "an earlier task has not reported where it left its secrets")
 	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
+	}
+	var unreadable error
+	if *incomplete {
+		unreadable = errors.New("an earlier task could not report which secrets it left in the workspace")
 	}
 	for _, v := range given.volumes {
 		v.foreign = true
@@ -141,29 +232,34 @@ func runScan(args []string) error {
 	known := newSecrets(*stateDir)
 	known.patternsOf = patternsInFiles
 	given.addTo(known)
-	return serveScans(known, *onlyNamed, os.Stdin, os.Stdout)
+	return serveScans(known, *onlyNamed, unreadable, os.Stdin, os.Stdout)
 }
 
 // sources holds the secrets that the arguments name.
 type sources struct {
-	values  []string
-	volumes []*volume
+	values    []string
+	variables []string
+	volumes   []*volume
 }
 
 // addTo adds these secrets and those in the environment.
 func (given sources) addTo(known *secrets) {
 	known.volumes = given.volumes
-	known.addVariables(os.Environ())
+	known.addVariables(os.Environ(), given.variables...)
 	for _, value := range given.values {
 		known.add("", value)
 	}
 }
 
-// parseSources parses the arguments with the flags -value and -public added.
+// parseSources parses the arguments with the flags of SOURCES added.
 func parseSources(flags *flag.FlagSet, args []string) (given sources, _ error) {
 	publicCopies := map[string]string{}
 	flags.Func("value", "a `secret` from an earlier task's result", func(value string) error {
 		given.values = append(given.values, value)
+		return nil
+	})
+	flags.Func("variables", "the `names` of secret variables, as NAME or NAME..KEY and separated by =", func(value string) error {
+		given.variables = append(given.variables, strings.Split(value, "=")...)
 		return nil
 	})
 	flags.Func("public", "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {

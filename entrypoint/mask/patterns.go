@@ -31,13 +31,17 @@ func isMaskable(text string) bool {
 // maxEncodedValueBytes bounds the memory for a large file, such as a key store. It gets patterns only for its lines and for base64(1).
 const maxEncodedValueBytes = 32 << 10
 
-// patternsOf returns the texts that reveal value in a log, which may repeat. lines are those of its lines that are secret by themselves.
-func patternsOf(value string, lines []string) (patterns []string) {
-	if len(value) > maxEncodedValueBytes {
-		for _, line := range lines {
+// patternsOf appends the texts that reveal value in a log, which may repeat. lines are those of its lines that are secret by themselves.
+// With plain, it leaves out the encoded forms that it can do without.
+func patternsOf(patterns []string, value string, lines []string, plain bool) []string {
+	if isLarge := len(value) > maxEncodedValueBytes; isLarge || plain {
+		for _, line := range withWhole(lines, strings.Trim(value, whitespace)) {
 			patterns = appendWindows(patterns, line, 0, maxPatternBytes, maxPatternBytes)
 		}
-		return appendWindows(patterns, base64.StdEncoding.EncodeToString([]byte(value)), 0, base64Line, base64Line)
+		if isLarge {
+			patterns = appendWindows(patterns, encodeBase64("", value), 0, base64Line, base64Line)
+		}
+		return patterns
 	}
 	trimmed, short, binary := strings.Trim(value, whitespace), len(value) <= maxShortValueBytes, !utf8.ValidString(value)
 	texts := withWhole(lines, trimmed)
@@ -132,9 +136,22 @@ func appendBase64(patterns []string, value string) []string {
 
 // innerBase64 returns the characters of data's base64 form that do not depend on the bytes around data, and where they start.
 func innerBase64(data string, before int) (text string, start int) {
-	input := strings.Repeat("\x00", before) + data
 	start = (before*8 + 5) / 6
-	return base64.StdEncoding.EncodeToString([]byte(input))[start : len(input)*8/6], start
+	return encodeBase64(strings.Repeat("\x00", before), data)[start : (before+len(data))*8/6], start
+}
+
+// encodeBase64 encodes prefix and data without copying data, which may be large.
+func encodeBase64(prefix, data string) string {
+	var out strings.Builder
+	out.Grow(base64.StdEncoding.EncodedLen(len(prefix) + len(data)))
+	var in [48]byte
+	var encoded [64]byte
+	for n := copy(in[:], prefix); n > 0 || data != ""; n = 0 {
+		copied := copy(in[n:], data)
+		out.Write(base64.StdEncoding.AppendEncode(encoded[:0], in[:n+copied]))
+		data = data[copied:]
+	}
+	return out.String()
 }
 
 // encodedForms returns text, and the different ways in which common tools write it in a URL and in JSON.

@@ -100,6 +100,7 @@ func TestGeneratedWordInsideAValueIsMasked(t *testing.T) {
 
 func TestShortAndCommonValuesAreLeftOutByName(t *testing.T) {
 	known := newSecrets("")
+	known.explain = true
 	for _, pair := range [][2]string{
 		{"$PORT", "5432"}, {"$ENV", "Production\n"}, {"$RULE", "--------"}, {"$EMPTY", " \n"}, {"$PIN", "123456"}, {"/config", `{"password": "abc"}`},
 		{"/block", "token: |\n  long-enough\n"}, {"$HOST", "database:5432"},

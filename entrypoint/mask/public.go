@@ -1,8 +1,13 @@
 package main
 
 import (
+	_ "embed"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -12,6 +17,8 @@ type publicFinder struct {
 	nameKey, hostKey, urlKey   *regexp.Regexp
 	words, host, url           *regexp.Regexp
 	structure, field, sshEntry *regexp.Regexp
+	passwordKey                *regexp.Regexp
+	commonWords                func() []string
 
 	disabled bool // nothing is public, because the user has asked to mask every value
 }
@@ -28,10 +35,30 @@ func newPublicFinder() publicFinder {
 		host:    regexp.MustCompile(`^([a-z]+://)?([a-z-]+|[a-z0-9-]+(\.[a-z0-9-]+)+)(:\d{1,5})?(/[a-z-]*\d?)*$`),
 		url:     regexp.MustCompile(`^[a-z]+://[a-z-]+(\.[a-z-]+)*(:\d{1,5})?/?$`), // a webhook's path or generated host name is its password
 
+		commonWords: sync.OnceValue(func() []string { return strings.Fields(wordsFile) }),
+		passwordKey: regexp.MustCompile(`(?i)pass|pwd?([-_.]|$)|secret|token|cred|(api|access|private|encryption|signing)[-_.]?key`),
+
 		structure: regexp.MustCompile(`^(- )?["'\[<]?/?[A-Za-z][A-Za-z_.-]{0,40}(["']?:( *[{\[|>][-\]}]?,?)?|[\]>])$`), // a key, a section or a tag
 		field:     regexp.MustCompile(`^(?:- |export )?["']?([\w.-]+)["']? *[:=] *["']?([^"']+?)["']?,?$`),
 		sshEntry:  regexp.MustCompile(`^(\S+ ){0,2}(ssh-rsa|ssh-ed25519|ecdsa-sha2-\w+) AAAA[\w+/=]+( \S+)?$|^# \S+ SSH-2\.0-`), // as in known_hosts
 	}
+}
+
+// wordsFile has the words that are frequent in source code and its documentation, in lower case and sorted.
+//
+//go:embed words.txt
+var wordsFile string
+
+// isCommonWord reports whether text is a word that logs print for other reasons, and none of its names says that it is a password.
+func (f publicFinder) isCommonWord(text string, names ...string) bool {
+	const maxBytes = 16
+	if f.disabled || len(text) < minPatternBytes || len(text) > maxBytes || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		return false
+	}
+	lower := strings.ToLower(text)
+	_, isListed := slices.BinarySearch(f.commonWords(), lower)
+	return isListed && (text[1:] == lower[1:] || text == strings.ToUpper(text)) &&
+		!slices.ContainsFunc(names, func(name string) bool { return f.passwordKey.MatchString(path.Base(name)) })
 }
 
 // isPublicValue reports whether text is a user, a host or a similar name, and key says so.
@@ -54,16 +81,17 @@ func (f publicFinder) isPublicValue(key, text string) bool {
 // secretLines returns the lines of value that can be masked, without certificates, public keys and the structure of a configuration file.
 // hasPublic reports whether it has left out any of those.
 func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool) {
-	all := strings.FieldsFunc(strings.Trim(value, whitespace), func(r rune) bool { return r == '\n' || r == '\r' })
-	inPublicBlock, isText := false, utf8.ValidString(value)
-	for _, line := range all {
+	value = strings.Trim(value, whitespace)
+	lines = make([]string, 0, countLines(value))
+	inPublicBlock, isText, inFile := false, utf8.ValidString(value), strings.ContainsAny(value, "\r\n")
+	for line := range strings.FieldsFuncSeq(value, func(r rune) bool { return r == '\n' || r == '\r' }) {
 		line = strings.Trim(line, whitespace)
 		isArmor := strings.HasPrefix(line, "-----")
 		public := isArmor && (strings.HasSuffix(line, " CERTIFICATE-----") || strings.HasSuffix(line, " PUBLIC KEY-----"))
 		if isArmor {
 			inPublicBlock = public && strings.HasPrefix(line, "-----BEGIN ")
 		}
-		isPublic := public || inPublicBlock && !strings.ContainsAny(line, " :-_") || isText && f.isPublicLine(line, len(all) > 1)
+		isPublic := public || inPublicBlock && !strings.ContainsAny(line, " :-_") || isText && f.isPublicLine(line, inFile)
 		if isPublic && !f.disabled {
 			hasPublic = true
 		} else if isMaskable(line) {
@@ -76,6 +104,9 @@ func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool)
 // isPublicLine takes a line for part of a file's structure only if inFile is set, because a password can have any form.
 func (f publicFinder) isPublicLine(line string, inFile bool) bool {
 	if (strings.Contains(line, " AAAA") || strings.Contains(line, " SSH-")) && f.sshEntry.MatchString(line) {
+		return true
+	}
+	if inFile && f.isCommonWord(strings.TrimPrefix(line, "- ")) {
 		return true
 	}
 	const maxBytes = 200 // spares the expressions from the lines of a key

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -79,4 +80,33 @@ func TestCacheIsRefusedOnlyForTheTasksOwnKey(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestCommonWordStaysVisibleUnlessItIsAPassword(t *testing.T) {
+	for variable, visible := range map[string]bool{
+		"ACCOUNT=service": true, "MODE=Service": true, "TIER=STANDARD": true, "SSLMODE=require": true, "PARTITION_KEY=service": true,
+		"PASSWORD=service": false, "DB_PW=service": false, "A..token=service": false, "API_KEY=service": false, "MODE=sErViCe": false, "VALUE=qzkxwvbn": false,
+	} {
+		known := newSecrets("")
+		known.addVariables([]string{variablePrefix + "1_" + variable})
+		if _, value, _ := strings.Cut(variable, "="); (maskWhole(known.matcher(), value) == value) != visible {
+			t.Errorf("%s: visible should be %t", variable, visible)
+		}
+	}
+	const line = "starting the service"
+	for content, want := range map[string]string{
+		"service\n": line, "Zq7t0ken\nservice\n": line, "roles:\n- service\n": line, `{"key": "service"}`: line, "auth: service\nport: 1": line,
+		"user: me\npassword: service\n": "starting the ***", "https://me:service@host": "starting the ***",
+	} {
+		known := newSecrets("")
+		known.addFile("/var/run/secrets/config", content)
+		if got := maskWhole(known.matcher(), line); got != want {
+			t.Errorf("with the file %q, the log has %q", content, got)
+		}
+	}
+	all := newSecrets("")
+	all.public.disabled = true
+	all.addFile("/account", "service")
+	require.Equal(t, maskWhole(all.matcher(), line), "starting the ***")
+	require.Equal(t, slices.IsSorted(all.public.commonWords()), true)
 }

@@ -30,13 +30,17 @@ func register(stateDir string, in io.Reader, out io.Writer) error {
 	case !isMaskable(trimmed):
 		logf("not masked, because the value is too short or too common: the input of $MILLRACE_MASK")
 	default:
-		// One write appends the whole line, even if several processes register values at once.
-		if err := writeShared(filepath.Join(stateDir, registeredFile), os.O_APPEND, []byte(strconv.Quote(string(value))+"\n")); err != nil {
+		if err := appendRegistered(stateDir, string(value)); err != nil {
 			return fmt.Errorf("registering the value to mask: %w", err)
 		}
 	}
 	_, err = out.Write(value)
 	return err
+}
+
+// appendRegistered appends the whole line with one write, because several processes may register values at once.
+func appendRegistered(stateDir, value string) error {
+	return writeShared(filepath.Join(stateDir, registeredFile), os.O_APPEND, []byte(strconv.Quote(value)+"\n"))
 }
 
 // A registry reads the registered values.

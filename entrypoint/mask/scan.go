@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,8 +19,8 @@ import (
 
 // serveScans answers each request with the reason why its files must not be saved, or with "". A request is a JSON array of a directory
 // and the names of files in it, which have Go's quotes because they need not be UTF-8. An answer is a JSON string.
-// With onlyNamed, it does not look at the directory's other files.
-func serveScans(known *secrets, onlyNamed bool, requests io.Reader, answers io.Writer) error {
+// With onlyNamed, it does not look at the directory's other files. unreadable is set if known lacks a secret.
+func serveScans(known *secrets, onlyNamed bool, unreadable error, requests io.Reader, answers io.Writer) error {
 	queue := make(chan []string)
 	go func() {
 		defer close(queue)
@@ -33,7 +32,7 @@ func serveScans(known *secrets, onlyNamed bool, requests io.Reader, answers io.W
 			queue <- request
 		}
 	}()
-	unreadable := known.refresh() // once a value has been missed, no file can be called clean
+	unreadable = cmp.Or(unreadable, known.refresh()) // once a value has been missed, no file can be called clean
 	for poll := time.Tick(refreshInterval); ; {
 		var request []string
 		open := true
@@ -107,7 +106,8 @@ func filesOf(request []string, onlyNamed bool) iter.Seq2[string, error] {
 // nameOf returns the variable or file whose value has the pattern, or "".
 func (s *secrets) nameOf(pattern string) (found string) {
 	for value, name := range s.values {
-		if name != "" && slices.Contains(s.appendPatterns(nil, value), pattern) {
+		p := patternList{room: maxEncodedBytes}
+		if s.addPatterns(&p, value); name != "" && slices.Contains(p.patterns, pattern) {
 			found = min(name, cmp.Or(found, name))
 		}
 	}
@@ -129,33 +129,48 @@ func firstInFile(m *matcher, name string, buffer []byte) (pattern string, _ erro
 		return "", err
 	}
 	defer file.Close()
-	for kept := 0; ; {
+	err = readInChunks(file, buffer, func(text []byte, _ int64) bool {
+		pattern = m.firstIn(text)
+		return pattern == ""
+	})
+	return pattern, err
+}
+
+// readInChunks passes a file's content to use until that returns false. The chunks overlap, so that each pattern is whole in one.
+func readInChunks(file *os.File, buffer []byte, use func(text []byte, offset int64) bool) error {
+	kept, offset := 0, int64(0)
+	for {
 		n, err := file.Read(buffer[kept:])
 		text := buffer[:kept+n]
 		if errors.Is(err, io.EOF) {
-			return "", nil
-		} else if pattern := m.firstIn(text); pattern != "" || err != nil {
-			return pattern, err
+			return nil
+		} else if err != nil || !use(text, offset) {
+			return err
 		}
-		kept = copy(buffer, text[max(0, len(text)-maxPatternBytes):]) // a pattern may span two reads
+		kept = copy(buffer, text[max(0, len(text)-maxPatternBytes):])
+		offset += int64(len(text) - kept)
 	}
 }
 
 // patternsInFiles is like patternsOf, but leaves out the fragments that different keys and configuration files have in common. In a log,
 // a wrong match hides a few bytes. Here it would keep a cache from ever being saved, because libraries have keys in their test data.
-func patternsInFiles(value string, lines []string) (patterns []string) {
+func patternsInFiles(patterns []string, value string, lines []string, plain bool) []string {
 	trimmed, short := strings.Trim(value, whitespace), len(value) <= maxShortValueBytes
-	lines = slices.DeleteFunc(lines, func(line string) bool { return line != trimmed && !looksGenerated(line) })
+	lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line != trimmed && !looksGenerated(line) })
+	isBinary := len(value) > maxEncodedValueBytes || !utf8.ValidString(value)
 	for _, text := range withWhole(lines, trimmed) {
-		for _, form := range formsOf(text, short, !utf8.ValidString(value) || len(value) > maxEncodedValueBytes) {
+		for _, form := range formsOf(text, short && !plain, plain || isBinary) {
 			patterns = appendWindows(patterns, form, 0, maxPatternBytes, maxPatternBytes)
 		}
+	}
+	if plain && len(value) <= maxEncodedValueBytes {
+		return patterns
 	}
 	for before := range 3 {
 		text, _ := innerBase64(trimmed, before)
 		patterns = appendWindows(patterns, text, 0, maxPatternBytes, maxPatternBytes)
 	}
-	wrapped := base64.StdEncoding.EncodeToString([]byte(value))
+	wrapped := encodeBase64("", value)
 	for at := 0; at+base64Line < len(wrapped); at += base64Line {
 		if short || at >= 2*base64Line { // the first lines encode the header of a key
 			patterns = append(patterns, wrapped[at:at+base64Line])

@@ -1,17 +1,18 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 )
 
-// variablePrefix starts the names of the variables in which the kubelet passes a copy of each secret variable. A number, an
+// variablePrefix starts the names of the variables in which the kubelet passes a copy of a secret variable. A number, an
 // underscore and the original name follow. If the Secret's key differs from that name, keySeparator and the key come last.
 const variablePrefix, keySeparator = "MILLRACE_SECRET_", ".."
 
@@ -25,14 +26,18 @@ type secrets struct {
 	registered registry
 	finder     credentialFinder
 	public     publicFinder
-	patternsOf func(value string, lines []string) []string
+	patternsOf func(patterns []string, value string, lines []string, plain bool) []string
 	explain    bool // log what is not masked
 
-	values  map[string]string // the name of each value, which may be empty
-	added   []string          // the values whose patterns are not in current
-	current *matcher
-	leftOut []string // the names of the values that are not masked
-	logged  int      // how many of leftOut are in the log
+	values        map[string]string // the name of each value, which may be empty
+	added         []string          // the values whose patterns are not in current
+	unsaved       []record          // what the backup lacks
+	located       []string          // the values that earlier tasks have left in a workspace
+	current       *matcher
+	leftOut       []string // the names of the values that are not masked
+	logged        int      // how many of leftOut are in the log
+	usuallyPublic []string // the values that are masked only because the user has asked to mask every value
+	backup        *backup  // nil if the process is never restarted
 }
 
 func newSecrets(stateDir string) *secrets {
@@ -50,12 +55,6 @@ func (s *secrets) notef(format string, args ...any) {
 	}
 }
 
-// A handover is the content of handoverFile.
-type handover struct {
-	Values  [][]byte `json:"values"`  // a JSON string could not hold a binary value
-	LeftOut []string `json:"leftOut"` // so that only one step reports each name
-}
-
 // load reads the secrets of the earlier steps and of this step. Unless last is set, it leaves them for the next step.
 func (s *secrets) load(last bool) error {
 	if s.stateDir == "" {
@@ -66,81 +65,123 @@ func (s *secrets) load(last bool) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	var inherited handover
-	if len(content) > 0 && json.Unmarshal(content, &inherited) != nil {
-		return fmt.Errorf("%s is damaged", file) // the decoder's error could quote a secret
+	own := s.leftOut
+	s.leftOut = nil
+	if s.addRecords(string(content)) < len(content) {
+		return fmt.Errorf("%s is damaged", file)
 	}
-	own := slices.DeleteFunc(s.leftOut, func(name string) bool { return slices.Contains(inherited.LeftOut, name) })
-	s.leftOut, s.logged = slices.Concat(inherited.LeftOut, own), len(inherited.LeftOut)
-	for _, value := range inherited.Values {
-		s.addAny("", string(value))
+	s.logged = len(s.leftOut) // only one step reports each name
+	for _, name := range own {
+		s.leaveOut(name)
 	}
 	err = s.refresh() // pass the secrets on even after an error; with a breakpoint, the next step can still run
-	if last {
-		return errors.Join(err, writeShared(file, os.O_TRUNC, nil))
+	var next []byte
+	if !last {
+		next = appendRecords(nil, s.unsaved)
+		for _, name := range s.leftOut {
+			next = appendRecords(next, []record{{leftOutRecord, name}})
+		}
 	}
-	next := handover{LeftOut: s.leftOut}
-	for value := range s.values {
-		next.Values = append(next.Values, []byte(value))
-	}
-	content, encodeErr := json.Marshal(next)
-	return errors.Join(err, encodeErr, writeShared(file, os.O_TRUNC, content))
+	return errors.Join(err, writeShared(file, os.O_TRUNC, next))
 }
 
-func (s *secrets) addVariables(environ []string) {
+// addRecords adds what another filter has stored. It returns the size of the complete records.
+func (s *secrets) addRecords(content string) (size int) {
+	for r, n := nextRecord(content); n > 0; r, n = nextRecord(content[size:]) {
+		size += n
+		switch r.kind {
+		case leftOutRecord:
+			s.leaveOut(r.text)
+		case publicRecord:
+			s.markPublic(r.text)
+		case locatedRecord:
+			s.addLocated(r.text)
+		default:
+			s.add("", r.text)
+		}
+	}
+	return size
+}
+
+// addVariables adds the copies of secret variables, and the variables that names lists as NAME or NAME..KEY.
+func (s *secrets) addVariables(environ []string, names ...string) {
+	keys := map[string]string{}
+	for _, name := range names {
+		name, key, _ := strings.Cut(name, keySeparator)
+		keys[name] = key
+	}
 	for _, variable := range environ {
-		if numbered, ok := strings.CutPrefix(variable, variablePrefix); ok {
-			_, original, _ := strings.Cut(numbered, "_")
-			name, value, _ := strings.Cut(original, "=")
-			name, key, _ := strings.Cut(name, keySeparator)
-			if !s.isPublic(name, value) && !s.isPublic(key, value) {
-				s.add("$"+name, value)
-			}
+		name, value, _ := strings.Cut(variable, "=")
+		key, isSecret := keys[name]
+		if numbered, ok := strings.CutPrefix(name, variablePrefix); ok && !isSecret {
+			number, original, _ := strings.Cut(numbered, "_")
+			name, key, _ = strings.Cut(original, keySeparator)
+			isSecret = number != "" && strings.Trim(number, "0123456789") == ""
+		}
+		if isSecret {
+			s.addNamed("$"+name, value, name, key)
 		}
 	}
 }
 
-func (s *secrets) addFile(path, content string) {
-	if !s.isPublic(path, content) {
-		s.add(path, content)
+func (s *secrets) addFile(path, content string) { s.addNamed(path, content, path) }
+
+// addNamed adds a value, unless its form and one of its keys show that it is public. name is for the log.
+func (s *secrets) addNamed(name, value string, keys ...string) {
+	finder, text := s.public, strings.Trim(value, whitespace)
+	finder.disabled = false
+	isPublic := finder.isCommonWord(text, keys...) || slices.ContainsFunc(keys, func(key string) bool { return finder.isPublicValue(key, text) })
+	if !isPublic || s.public.disabled {
+		s.add(name, value)
+	}
+	if isPublic && s.public.disabled {
+		s.markPublic(value)
 	}
 }
 
-func (s *secrets) isPublic(key, value string) bool {
-	return s.public.isPublicValue(key, strings.Trim(value, whitespace))
+func (s *secrets) markPublic(value string) {
+	if !slices.Contains(s.usuallyPublic, value) {
+		s.usuallyPublic, s.unsaved = append(s.usuallyPublic, value), append(s.unsaved, record{publicRecord, value})
+	}
 }
 
-// add records a value and the credentials inside it. If one cannot be masked and name is set, the log will say so.
+// useForFiles makes the matcher find what a later task must treat as a secret. Source code has user names, host names and common words
+// for other reasons. If they counted, they would keep that task from saving its caches.
+func (s *secrets) useForFiles() {
+	s.patternsOf, s.public.disabled, s.current, s.added = patternsInFiles, false, nil, nil
+	for value := range s.values {
+		if !slices.Contains(s.usuallyPublic, value) && !s.public.isCommonWord(strings.Trim(value, whitespace)) {
+			s.added = append(s.added, value)
+		}
+	}
+}
+
+// add records a value. If it or a credential inside it cannot be masked and name is set, the log will say so.
 func (s *secrets) add(name, value string) {
-	lines, hasPublic := s.public.secretLines(value)
-	if len(lines) > 0 || !hasPublic {
-		s.addAny(name, value)
+	if name != "" && s.explain {
+		s.finder.each(value, func(c credential) {
+			if c.name != "" && !slices.ContainsFunc(c.texts, canMask) && strings.Trim(c.texts[0], whitespace) != "" {
+				s.leaveOut(c.name + " in " + name)
+			}
+		})
 	}
-	if len(value) <= maxEncodedValueBytes {
-		s.addAny("", tokensIn(lines)...)
-	}
-	for _, c := range s.finder.find(value) {
-		if name == "" || c.name == "" {
-			s.addAny("", c.texts...)
-		} else {
-			s.addAny(c.name+" in "+name, c.texts...)
-		}
+	if _, known := s.values[value]; !known && canMask(value) {
+		s.values[value], s.added, s.unsaved = name, append(s.added, value), append(s.unsaved, record{valueRecord, value})
+	} else if !known && name != "" && strings.Trim(value, whitespace) != "" {
+		s.leaveOut(name)
 	}
 }
 
-// addAny records the values that can be masked. If there is none, it records name as left out.
-func (s *secrets) addAny(name string, values ...string) {
-	masked := false
-	for _, value := range values {
-		if !isMaskable(strings.Trim(value, whitespace)) {
-			continue
-		}
-		masked = true
-		if _, known := s.values[value]; !known {
-			s.values[value], s.added = name, append(s.added, value)
-		}
+func (s *secrets) addLocated(value string) {
+	if s.add("", value); !slices.Contains(s.located, value) {
+		s.located, s.unsaved = append(s.located, value), append(s.unsaved, record{locatedRecord, value})
 	}
-	if !masked && name != "" && strings.Trim(values[0], whitespace) != "" && !slices.Contains(s.leftOut, name) {
+}
+
+func canMask(value string) bool { return isMaskable(strings.Trim(value, whitespace)) }
+
+func (s *secrets) leaveOut(name string) {
+	if !slices.Contains(s.leftOut, name) {
 		s.leftOut = append(s.leftOut, name)
 	}
 }
@@ -161,37 +202,96 @@ func (s *secrets) refresh() error {
 		s.notef("not masked, because the value is too short or too common: %s", strings.Join(names, ", "))
 		s.logged = len(s.leftOut)
 	}
+	if s.backup != nil && len(s.unsaved) > 0 {
+		err, s.unsaved = errors.Join(err, s.backup.add(s.unsaved)), nil
+	}
 	return err
 }
+
+// maxEncodedBytes bounds the memory for the patterns of the values that arrive together. It is enough for several hundred tokens.
+// Further values are masked only as plain text, which needs no copy of them.
+const maxEncodedBytes = 2 << 20
+
+// buildMemoryLimit makes the garbage collector keep up with the patterns of a large Secret, even on a busy node.
+const buildMemoryLimit = 12 << 20
 
 // matcher returns a matcher for all values. It is built on first use, so that a waiting step needs little memory.
 func (s *secrets) matcher() *matcher {
 	if s.current != nil && len(s.added) == 0 {
 		return s.current
 	}
-	var patterns []string
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(buildMemoryLimit))
+	p := patternList{room: maxEncodedBytes}
 	if s.current != nil {
-		patterns = s.current.patterns
+		p.patterns = s.current.patterns
 	}
+	slices.SortStableFunc(s.added, func(a, b string) int { return cmp.Compare(len(a), len(b)) }) // a large file must not take the room of a token
 	for _, value := range s.added {
-		patterns = s.appendPatterns(patterns, value)
+		s.addPatterns(&p, value)
 	}
-	s.current, s.added = newMatcher(patterns), nil
+	s.current, s.added = newMatcher(p.patterns), nil
 	return s.current
 }
 
-func (s *secrets) appendPatterns(patterns []string, value string) []string {
-	lines, _ := s.public.secretLines(value)
-	for _, pattern := range s.patternsOf(value, lines) {
-		patterns = append(patterns, pattern)
+// countLines returns at least the number of lines that can be masked.
+func countLines(value string) int {
+	return min(strings.Count(value, "\n")+1, len(value)/minPatternBytes)
+}
+
+// A patternList collects patterns.
+type patternList struct {
+	patterns []string
+	room     int // the bytes that are left for encoded forms
+}
+
+// addPatterns adds the patterns of a value and of the credentials inside it.
+func (s *secrets) addPatterns(p *patternList, value string) {
+	seen := map[string]bool{}
+	add := func(text string) {
+		if canMask(text) && !seen[text] {
+			if p.room > 0 {
+				seen[text] = true
+			}
+			lines, _ := s.public.secretLines(text)
+			s.addForms(p, text, lines)
+		}
+	}
+	seen[value] = true
+	if len(value) > maxEncodedValueBytes { // growing step by step would need twice the memory
+		const bytesPerPattern = 28
+		p.patterns = slices.Grow(p.patterns, 2*countLines(value)+(len(value)+max(0, p.room))/bytesPerPattern)
+	}
+	s.finder.each(value, func(c credential) {
+		for _, text := range c.texts {
+			if c.name == "" || !s.public.isCommonWord(text, c.name) {
+				add(text)
+			}
+		}
+	})
+	lines, hasPublic := s.public.secretLines(value)
+	if len(lines) > 0 || !hasPublic {
+		s.addForms(p, value, lines)
+	}
+	if len(value) <= maxEncodedValueBytes {
+		for _, token := range tokensIn(lines) {
+			add(token)
+		}
+	}
+}
+
+func (s *secrets) addForms(p *patternList, text string, lines []string) {
+	first := len(p.patterns)
+	p.patterns = s.patternsOf(p.patterns, text, lines, p.room <= 0)
+	for _, pattern := range p.patterns[first:] {
+		const stringHeaderBytes = 16
+		p.room -= len(pattern) + stringHeaderBytes
 		if !strings.ContainsAny(pattern, "\x00\x1b") {
 			continue
 		}
 		if plain := withoutDecorations(pattern); len(plain) >= minPatternBytes {
-			patterns = append(patterns, plain)
+			p.patterns = append(p.patterns, plain)
 		}
 	}
-	return patterns
 }
 
 // writeShared writes to a file in the state directory, which the steps may use as different users.
