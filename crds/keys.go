@@ -219,6 +219,10 @@ const (
 // those in the status. Package features/masking writes it, and "millrace describe" also reads it; see package internal/base/secretmarks.
 const AnnotationSecretMarks = "millrace.dev/secret-marks" //nolint:gosec // a key, not a credential
 
+// AnnotationSecretFiles locates the secrets that earlier tasks have left in a child run's workspaces. In a run's status.annotations, it
+// locates those that the run has left. Package features/masking writes and reads it; see package internal/base/secretfiles.
+const AnnotationSecretFiles = "millrace.dev/secret-files" //nolint:gosec // a key, not a credential
+
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (
 	// AnnotationCache lists the build tools and directories whose files a task keeps between runs, in an OCI registry.

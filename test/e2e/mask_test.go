@@ -209,3 +209,81 @@ spec:
 		require.Equal(t, strings.TrimSpace(s.must("logs", "run-pod", "-c", container)), want)
 	}
 }
+
+// The task "login" leaves a token from a Secret and one that it has obtained. No other task has a Secret.
+const secretInWorkspace = `
+apiVersion: tekton.dev/v1
+kind: PipelineRun
+metadata: {name: run, annotations: {millrace.dev/keep-failed-log: "true", millrace.dev/prestart: "true", %s}}
+spec:
+  workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}}]
+  pipelineSpec:
+    workspaces: [{name: w}]
+    tasks:
+    - name: login
+      workspaces: [{name: w, subPath: login}]
+      taskSpec:
+        workspaces: &w [{name: w}]
+        steps:
+        - image: busybox
+          envFrom: [{secretRef: {name: npm}}]
+          script: cd /workspace/w; echo "A=$LEFT" >.env; echo "B=$(echo "$LEFT" | rev | $MILLRACE_MASK)" >>.env; sleep 2
+    - name: build
+      runAfter: [login]
+      workspaces: *w
+      taskSpec: {workspaces: *w, steps: [{image: busybox, script: 'mkdir -p /leak; cp /workspace/w/login/.env /leak'}]}
+    - name: deploy
+      runAfter: [build]
+      workspaces: *w
+      taskSpec:
+        workspaces: *w
+        steps:
+        - {name: print, image: busybox, script: 'cat /workspace/w/login/.env; cp /workspace/w/login/.env /workspace/w/copy; rm -r /workspace/w/login; exit 1'}
+        - {name: skipped, image: busybox, script: "true"}
+    finally:
+    - name: report
+      workspaces: *w
+      taskSpec:
+        workspaces: *w
+        steps: [{name: print, image: busybox, script: 'cat /workspace/w/copy; exit 1'}]
+`
+
+func TestSecretInAWorkspaceIsMaskedInLaterTasks(t *testing.T) {
+	t.Parallel()
+	wantSecretInWorkspaceMasked(newSpace(t), "")
+}
+
+func (s registrySpace) secretInWorkspaceIsMaskedAndNotCached(cli string) {
+	wantSecretInWorkspaceMasked(s.space, "millrace.dev/workspace-repository: "+s.host+"/"+s.ns+
+		`, millrace.dev/cache: "leak=/leak", millrace.dev/cache-branch: main`)
+	s.expectParts(s.cliOutput(cli, 0, "describe", "run-build"), `cache "leak": not saved: a secret of the task is in .env`)
+}
+
+func wantSecretInWorkspaceMasked(s space, annotations string) {
+	t := s.t
+	s.create(secretYAML("npm", "Opaque", "", map[string]string{"LEFT": "tok7fQx2mVd9kLp"}) + "---" + fmt.Sprintf(secretInWorkspace, annotations))
+	s.untilPipelineRun("run", "Failed")
+	for _, task := range []string{"deploy", "report"} {
+		require.Equal(t, strings.TrimSpace(s.must("logs", "run-"+task+"-pod", "-c", "step-print")), "A=***\nB=***")
+		require.Contains(t, s.must("get", "taskrun", "run-"+task, "-o", `jsonpath={.status.annotations.millrace\.dev/failed-log}`), "A=***\nB=***")
+		require.Equal(t, strings.Contains(s.must("get", "pod", "run-"+task+"-pod", "-o", "jsonpath={.spec}"), `"npm"`), false)
+	}
+}
+
+// Twice these variables would exceed the kernel's limit of 2 MiB.
+func TestLargeVariablesAndAKilledFilterCostNoLog(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	for _, name := range []string{"one", "two"} {
+		data := map[string]string{"TOKEN_" + name: name + "-7fQx2mVd9kLp"}
+		for i := range 6 {
+			data[fmt.Sprint(name, i)] = strings.Repeat(fmt.Sprint(name, i), 25_000)
+		}
+		s.create(secretYAML(name, "Opaque", "", data))
+	}
+	s.create(`{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: run}, spec: {taskSpec: {steps: [
+  {name: s, image: busybox, envFrom: [{secretRef: {name: one}}, {secretRef: {name: two}}],
+   script: 'sleep 100 & kill -9 -1; echo $TOKEN_one $TOKEN_two ${#two5}'}]}}}`)
+	s.completes("taskrun/run", "", "Succeeded")
+	require.Equal(t, strings.TrimSpace(s.must("logs", "run-pod", "-c", "step-s")), "*** *** 100000")
+}

@@ -68,8 +68,8 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	for name, test := range map[string]func(registrySpace, string){
 		"Caches": registrySpace.cachesKeepTheLastGoodState, "Rerun": registrySpace.rerunNeedsTheLayers, "Failure": registrySpace.failureOutlivesItsPod,
 		"EqualFiles": registrySpace.equalFilesConflictUnlessDeclared, "Tools": registrySpace.toolNamesWorkForAnyUser,
-		"Secrets": registrySpace.secretsStayWhereStepsPutThem,
-		"Home":    registrySpace.loginsInHomeStayInTheirPod, "Sidecars": registrySpace.laterTasksSeeWhatSidecarsWriteAsTheyStop,
+		"Home": registrySpace.loginsInHomeStayInTheirPod, "Sidecars": registrySpace.laterTasksSeeWhatSidecarsWriteAsTheyStop,
+		"Secrets": registrySpace.secretsStayWhereStepsPutThem, "SecretFiles": registrySpace.secretInWorkspaceIsMaskedAndNotCached,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -46,7 +46,7 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 func IsInheritable(annotation string) bool {
 	switch annotation {
 	case corev1.LastAppliedConfigAnnotation, crds.AnnotationRerunOf, crds.AnnotationReuseRequest, variables.LiteralsAnnotation,
-		crds.AnnotationWorkspaceInputs, crds.AnnotationSecretMarks, crds.AnnotationReuseKey:
+		crds.AnnotationWorkspaceInputs, crds.AnnotationSecretMarks, crds.AnnotationSecretFiles, crds.AnnotationReuseKey:
 		return false
 	default:
 		return !conversion.Keeps(annotation)

@@ -35,13 +35,15 @@ internal/api/graph: [crds, internal/api/reference, internal/base/jsontree]
 internal/api/reference: [crds, test/util/cputime]
 internal/api/validation: [crds, internal/api/defaulting, internal/api/expression, internal/api/fields, internal/api/graph, internal/api/reference,
   internal/base/cachespec, internal/base/velero, internal/origin, internal/retrymemory, test/util/cputime]
-entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/secretmarks, internal/files/edits, test/util/race, test/util/require]
+entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/secretfiles, internal/base/secretmarks, internal/files/edits, test/util/race,
+  test/util/require]
 entrypoint/cel: [internal/api/expression]
 entrypoint/local: [internal/files/uploads]
-entrypoint/mask: [internal/base/secretmarks, test/util/require]
+entrypoint/mask: [internal/base/secretfiles, internal/base/secretmarks, test/util/require]
 entrypoint/transfer: [crds, internal/base/buildtools, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins,
   internal/network/plainhttp, test/util/filetest, test/util/hostedregistry, test/util/require]
 internal/base/logcipher: []
+internal/base/secretfiles: [test/util/require]
 internal/base/secretmarks: [test/util/require]
 internal/files/archive: [test/util/filetest]
 internal/files/edits: []
@@ -91,10 +93,11 @@ internal/engine/features/local: [crds, internal/base/collect, internal/base/exte
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/resolution, internal/engine/taskrun,
   internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/timing,
   internal/files/edits]
-internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretmarks,
-  internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/runstatus, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, test/util/fixture,
-  test/util/require]
+internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretfiles,
+  internal/base/secretmarks, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
+  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
+  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  reconcile/call, test/util/fixture, test/util/require]
 internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory,
   test/util/fixture]

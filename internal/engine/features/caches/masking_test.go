@@ -56,3 +56,17 @@ func TestCacheIsCheckedForTheSecretsOfAllSteps(t *testing.T) {
 	require.Equal(t, describe(false), want)
 	require.Equal(t, describe(true), append(want, "tekton-internal-mask/ at /tekton/mask"))
 }
+
+func TestCacheIsNotSavedIfAnEarlierTaskCouldNotReportItsSecrets(t *testing.T) {
+	for list, want := range map[string]bool{"unknown": true, "0+9:0:token": false} {
+		run := &crds.TaskRun{}
+		fixture.Check(yaml.UnmarshalStrict([]byte(`{
+  metadata: {name: r, labels: {tekton.dev/pipelineTask: t}, annotations: {millrace.dev/secret-files: "`+list+`"}},
+  spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}], taskSpec: {workspaces: [{name: w}], steps: [{image: i, command: [c]}]}}}`), run))
+		in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{Features: []pod.Feature{masking.TaskRuns().Pod, TaskRuns(nil, masking.Scan).Pod}}}
+		in.Notes.Put([]cache{{Name: "c", Dir: "/c"}})
+		save := string(pod.EncodeJSON(fixture.Must(pod.Build(in)).Pod.Spec.Containers[1]))
+		require.Equal(t, strings.Contains(save, "-incomplete"), want)
+		require.Equal(t, strings.Contains(save, "-only_named"), want) // with a location, every file is checked
+	}
+}

@@ -32,13 +32,16 @@ const useCollector = "to keep the log in such cases, use the cluster's log colle
 // A keeper knows which logs hide the task's secrets.
 type keeper struct {
 	masks               func(*corev1.Pod) bool
+	mayShowSecrets      func(*crds.TaskRun) bool
 	sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool
 }
 
-// TaskRuns attaches the feature to the TaskRun reconciler. It keeps logs only of a pod for which masks is true, and a sidecar's log
-// only if sidecarsLackSecrets is true too.
-func TaskRuns(masks func(*corev1.Pod) bool, sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool) taskrun.Feature {
-	k := keeper{masks, sidecarsLackSecrets}
+// TaskRuns attaches the feature to the TaskRun reconciler. It keeps logs only if masks is true for the pod and mayShowSecrets is false for
+// the run, and a sidecar's log only if sidecarsLackSecrets is true too.
+func TaskRuns(
+	masks func(*corev1.Pod) bool, mayShowSecrets func(*crds.TaskRun) bool, sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool,
+) taskrun.Feature {
+	k := keeper{masks: masks, mayShowSecrets: mayShowSecrets, sidecarsLackSecrets: sidecarsLackSecrets}
 	return taskrun.Feature{Plan: planner.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
 }
 
@@ -56,11 +59,16 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	if i < 0 || pl.Run.IsCancelled() && !crds.CancelledByTimeout(pl.Run.Spec.StatusMessage) {
 		return p
 	}
-	if !pl.OwnsPod() || pl.NodeProblem() != "" {
+	switch {
+	case !pl.OwnsPod() || pl.NodeProblem() != "":
 		if slices.ContainsFunc(pl.Run.Status.Steps, func(s crds.StepState) bool { return s.Running != nil || s.Terminated != nil }) {
 			final = withWarning(final, "the pod is gone or its node does not answer; "+useCollector)
 		}
-	} else if k.masks(pl.Pod) {
+	case !k.masks(pl.Pod):
+	case k.mayShowSecrets(pl.Run):
+		final = withWarning(final, "an earlier task could not report which secrets it left in the workspace, so the log could show them; "+
+			"read it with kubectl logs before the pod is deleted")
+	default:
 		var read *readTail
 		if final, read = k.withLogs(pl, final); read != nil {
 			return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{*read}}

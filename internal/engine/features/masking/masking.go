@@ -1,5 +1,6 @@
 // Package masking keeps secrets out of logs and messages. It tells each step and sidecar where its secrets are, and the program
-// entrypoint/mask reads them and hides them in the log. It also follows a secret that a task passes on in a result; see results.go.
+// entrypoint/mask reads them and hides them in the log. It also follows a secret that a task passes on in a result or a workspace;
+// see results.go and workspaces.go.
 package masking
 
 import (
@@ -20,9 +21,10 @@ import (
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
-		Pod:      pod.Feature{Resize: makeRoom, Add: addToPod},
-		Plan:     planner.Feature{Message: hideInMessage, End: recordMarks},
-		Rejected: dropRoom,
+		Pod:              pod.Feature{Resize: makeRoom, Add: addToPod},
+		Plan:             planner.Feature{Message: hideInMessage, Progress: recordLocations, End: recordMarks, Revise: measureBeforePod},
+		ObservePodInputs: expectSecrets,
+		Rejected:         dropRoom,
 	}
 }
 
@@ -65,8 +67,12 @@ func masksSteps(d *pod.Draft) bool {
 	if m := modeOf(d); m != whereNeeded {
 		return m == always
 	}
-	return slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return isGivenSecrets(d, c) }) || len(passedSecrets(d.Run)) > 0 ||
-		d.Run.Annotations[crds.AnnotationKeepFailedLog] == "true" || slices.ContainsFunc(d.Spec.Steps, registersSecrets)
+	return hasSecrets(d) || d.Run.Annotations[crds.AnnotationKeepFailedLog] == "true"
+}
+
+func hasSecrets(d *pod.Draft) bool {
+	hasAny := func(c corev1.Container) bool { return isGivenSecrets(d, c) || canReadEarlierSecrets(d, c) }
+	return slices.ContainsFunc(d.Steps, hasAny) || len(passedSecrets(d.Run)) > 0 || slices.ContainsFunc(d.Spec.Steps, registersSecrets)
 }
 
 func registersSecrets(step crds.Step) bool {
@@ -84,10 +90,11 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 	state.EmptyDir.Medium = corev1.StorageMediumMemory
 	a.Programs = []string{maskProgramPathInImage}
 	passed := passedSecrets(d.Run)
+	search := hasSecrets(d) || modeOf(d) == always // a step may register a value from a file that it runs
 	for i, c := range d.Steps {
-		var options []string
+		options := workspaceOptions(d, c, search)
 		if i == len(d.Steps)-1 {
-			options = []string{"-last"}
+			options = append(options, "-last")
 		}
 		step := filterFor(d, c, passed, options...)
 		step.Volumes = slices.Insert(step.Volumes, 0, state)
@@ -104,7 +111,9 @@ func filterFor(d *pod.Draft, c corev1.Container, passed []string, options ...str
 		options = append(options, "-explain", "-all")
 	}
 	a, secretArgs := findSecrets(d, c, passed)
-	for _, arg := range slices.Concat([]string{"filter"}, options, secretArgs) {
+	names, unnamed := nameSecretVariables(d, c)
+	a.Env, a.EnvFrom = copySecretVariables(unnamed)
+	for _, arg := range slices.Concat([]string{"filter"}, options, names, secretArgs) {
 		a.Flags = append(a.Flags, "-mask", pod.EscapeDollars(arg))
 	}
 	return a
@@ -126,9 +135,13 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 		all.VolumeMounts[i].MountPath = path.Join(stepMountsDir, strconv.Itoa(i))
 	}
 	scan, secretArgs := findSecrets(d, all, passedSecrets(d.Run))
+	scan.Env, scan.EnvFrom = copySecretVariables(all)
 	command := []string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}
 	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
 		command = append(command, "-only_named")
+	}
+	if MayShowSecrets(d.Run) && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
+		command = append(command, "-incomplete")
 	}
 	for _, word := range append(command, secretArgs...) {
 		scan.Flags = append(scan.Flags, "-mask", word)

@@ -169,9 +169,24 @@ func TestEachStepIsToldOnlyOfItsOwnSecrets(t *testing.T) {
 		return parts
 	}
 	require.Equal(t, describe(p.Spec.Containers[0]), []string{
-		"filter", "-public=/mixed=/tekton/mask-public/2", "/$$key", "/mixed", accountTokenPath,
-		"A", "B", "MILLRACE_SECRET_1_B..k", "*", "P_*", "MILLRACE_SECRET_2_P_*", `file of [{"configMap":{"name":"plain"}}]`,
+		"filter", "-variables=B..k", "-public=/mixed=/tekton/mask-public/2", "/$$key", "/mixed", accountTokenPath,
+		"A", "B", "*", "P_*", "MILLRACE_SECRET_1_P_*", `file of [{"configMap":{"name":"plain"}}]`,
 	})
 	require.Equal(t, describe(p.Spec.Containers[1]), []string{"filter", "-last", accountTokenPath})
 	require.Equal(t, p.Spec.InitContainers[0].Command[4:], []string{"/mask", "/tekton/bin/mask"})
+}
+
+func TestVariableIsCopiedOnlyIfItsNameCannotIdentifyIt(t *testing.T) {
+	large := func(in *pod.Input) { in.Notes.Put(largeSecrets{"large": {"X", "Y"}, "small": nil}) }
+	c := podOf("", `{steps: [{image: i, command: [c], envFrom: [{secretRef: {name: large}, prefix: L_}, {secretRef: {name: small}}], env: [
+  {name: A, valueFrom: &ref {secretKeyRef: {name: one, key: a}}}, {name: L_Y, value: Bearer $(L_Y)}, {name: B., valueFrom: *ref}]}]}`, large).Spec.Containers[0]
+	var copies []string
+	for _, variable := range c.Env[3:] {
+		copies = append(copies, variable.Name)
+	}
+	for _, source := range c.EnvFrom[2:] {
+		copies = append(copies, source.Prefix+"* of "+source.SecretRef.Name)
+	}
+	require.Equal(t, copies, []string{"MILLRACE_SECRET_1_L_Y..Y", "MILLRACE_SECRET_2_B...a", "MILLRACE_SECRET_3_* of small"})
+	require.Equal(t, slices.Contains(c.Args, "-variables=L_X..X=A"), true)
 }

@@ -13,6 +13,7 @@ import (
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"
+	pipelineplanner "millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
@@ -26,7 +27,18 @@ const marksResult = "(secrets)"
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
 func PipelineRuns() pipelinerun.Feature {
-	return pipelinerun.Feature{Results: addMarksResult, Children: children.Feature{Finish: markChild}, Report: markAndHide}
+	return pipelinerun.Feature{
+		Results: addPseudoResults,
+		Plan:    pipelineplanner.Feature{BeforeTask: readLocations},
+		Children: children.Feature{Finish: func(parent *crds.PipelineRun, req children.Request, child *metav1.ObjectMeta, spec any) {
+			markChild(parent, req, child, spec)
+			passLocations(parent, req, child, spec)
+		}},
+		Report: func(b *runstatus.Builder, r *runstatus.Report) {
+			markAndHide(b, r)
+			reportLocations(b, r)
+		},
+	}
 }
 
 func hideInMessage(pl *planner.Planner, message string) string {
@@ -69,13 +81,18 @@ func possibleSecrets(reported []string, ofTask []crds.TaskRunResult) (texts []st
 
 // knownMarks returns the marks of the run's own params, and of the results that it has read. It has read every result that it uses.
 func knownMarks(run *crds.PipelineRun, read map[string][]crds.TaskRunResult) secretmarks.Set {
-	all := []string{run.Annotations[crds.AnnotationSecretMarks], run.Status.Annotations[crds.AnnotationSecretMarks]}
+	all := append(pseudoResults(read, marksResult), run.Annotations[crds.AnnotationSecretMarks], run.Status.Annotations[crds.AnnotationSecretMarks])
+	return secretmarks.Parse(all...)
+}
+
+// pseudoResults returns the value of each child's result with this name.
+func pseudoResults(read map[string][]crds.TaskRunResult, name string) (values []string) {
 	for _, results := range read {
-		if i := slices.IndexFunc(results, func(r crds.TaskRunResult) bool { return r.Name == marksResult }); i >= 0 {
-			all = append(all, results[i].Value.StringVal)
+		if i := slices.IndexFunc(results, func(r crds.TaskRunResult) bool { return r.Name == name }); i >= 0 {
+			values = append(values, results[i].Value.StringVal)
 		}
 	}
-	return secretmarks.Parse(all...)
+	return values
 }
 
 // markChild also hides secrets in the list of failures, which can quote why another child was invalid.

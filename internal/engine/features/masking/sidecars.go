@@ -22,9 +22,10 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 			passed = passedSecrets(d.Run)
 		}
 		switch {
-		case !isGivenSecrets(d, c) && len(passed) == 0:
+		case !isGivenSecrets(d, c) && len(passed) == 0 && !canReadEarlierSecrets(d, c):
 		case modeOf(d) != never && len(c.Command) > 0 && !pod.IsInitSystem(c.Command[0]):
-			filter := filterFor(d, c, passed, "-alone", "-message="+cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault))
+			message := "-message=" + cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
+			filter := filterFor(d, c, passed, append(workspaceOptions(d, c, false), "-alone", message)...)
 			c = withFilter(c, filter)
 			c.Resources = withRoomForFilter(d, c.Resources)
 			a.Programs, a.Volumes = []string{maskProgramPathInImage}, pod.AppendNew(a.Volumes, filter.Volumes...)
@@ -50,13 +51,11 @@ func withFilter(c corev1.Container, filter pod.StepAddition) corev1.Container {
 // SidecarsLackSecrets reports whether a sidecar's log cannot show a secret of the task. A sidecar does not mask what a step sends to it,
 // so the steps count too. The ServiceAccount's token and logins do not count, because tools send each only to its own server.
 func SidecarsLackSecrets(run *crds.TaskRun, p *corev1.Pod) bool {
-	hasVariable := slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), func(c corev1.Container) bool {
-		env, from := copySecretVariables(c)
-		return len(env)+len(from) > 0
-	})
+	hasVariable := slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), hasSecretVariables)
 	hasVolume := slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
 		return pod.HoldsSecrets(v) && !strings.HasPrefix(v.Name, layout.VolumePrefix) && !strings.HasPrefix(v.Name, "kube-api-access-")
 	})
 	spec := run.Status.TaskSpec
-	return !hasVariable && !hasVolume && len(passedSecrets(run)) == 0 && spec != nil && !slices.ContainsFunc(spec.Steps, registersSecrets)
+	hasEarlier := len(passedSecrets(run)) > 0 || run.Annotations[crds.AnnotationSecretFiles] != ""
+	return !hasVariable && !hasVolume && !hasEarlier && spec != nil && !slices.ContainsFunc(spec.Steps, registersSecrets)
 }

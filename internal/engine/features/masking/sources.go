@@ -19,15 +19,12 @@ import (
 
 const (
 	publicFilesDir   = "/tekton/mask-public"
-	secretCopyPrefix = "MILLRACE_SECRET_"
-	keySeparator     = ".."
 	accountTokenPath = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a credential
 )
 
 // isGivenSecrets reports whether a container has a Secret or a login. The ServiceAccount's API token does not count, because almost every pod has it.
 func isGivenSecrets(d *pod.Draft, c corev1.Container) bool {
-	env, from := copySecretVariables(c)
-	return len(env)+len(from) > 0 || slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return pod.HoldsSecrets(d.Volume(m.Name)) })
+	return hasSecretVariables(c) || slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return pod.HoldsSecrets(d.Volume(m.Name)) })
 }
 
 // passedSecrets returns the secrets that the results of earlier tasks have put in the run's spec, in pieces that fit in an argument.
@@ -50,7 +47,6 @@ func findSecrets(d *pod.Draft, c corev1.Container, passed []string) (a pod.StepA
 	for _, value := range passed {
 		args = append(args, "-value="+value)
 	}
-	a.Env, a.EnvFrom = copySecretVariables(c)
 	var paths []string
 	for _, mount := range c.VolumeMounts {
 		i := slices.IndexFunc(d.Volumes, func(v corev1.Volume) bool { return v.Name == mount.Name })
@@ -70,26 +66,4 @@ func findSecrets(d *pod.Draft, c corev1.Container, passed []string) (a pod.StepA
 		args = append(args, "-public="+dir+"="+mount.MountPath)
 	}
 	return a, slices.Concat(args, paths, []string{accountTokenPath})
-}
-
-// copySecretVariables repeats each variable that comes from a Secret under a name with secretCopyPrefix. Nothing else shows
-// which variables envFrom has set, and a later entry in env may override the original.
-func copySecretVariables(c corev1.Container) (env []corev1.EnvVar, from []corev1.EnvFromSource) {
-	nextPrefix := func() string { return secretCopyPrefix + strconv.Itoa(len(env)+len(from)+1) + "_" }
-	for _, variable := range c.Env {
-		if variable.ValueFrom != nil && variable.ValueFrom.SecretKeyRef != nil {
-			if key := variable.ValueFrom.SecretKeyRef.Key; !strings.EqualFold(key, variable.Name) { // a key such as username says what the value is
-				variable.Name += keySeparator + key
-			}
-			variable.Name = nextPrefix() + variable.Name
-			env = append(env, variable)
-		}
-	}
-	for _, source := range c.EnvFrom {
-		if source.SecretRef != nil {
-			source.Prefix = nextPrefix() + source.Prefix
-			from = append(from, source)
-		}
-	}
-	return env, from
 }

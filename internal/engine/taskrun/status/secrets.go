@@ -36,3 +36,19 @@ func SecretReports(pod *corev1.Pod) (reports []SecretReport) {
 	}
 	return reports
 }
+
+// SecretFiles returns a step's report of the secrets that it has left in workspaces, or "" if it has made none; see package secretfiles.
+func SecretFiles(pod *corev1.Pod, container string) (report string, skipped bool) {
+	exit := ContainerStatus(pod, container).State.Terminated
+	if exit == nil {
+		return "", false
+	}
+	entries, _ := parseTerminationMessage(exit.Message) // a step without a valid message has made no report
+	for _, e := range entries {
+		if e.Type == entryTypeInternal && e.Key == "Files" {
+			report = e.Value
+		}
+		skipped = skipped || e.Type == entryTypeInternal && e.Key == "Reason" && e.Value == "Skipped"
+	}
+	return report, skipped
+}
