@@ -409,7 +409,7 @@ bench-shards: ### bench shards: measure one, two and four shards with 200 namesp
 build: ## build the controller and the entrypoint for this machine, into .build/bin
 	@mkdir -p $(BUILD)/bin
 	$(GO) build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o $(BUILD)/bin/millrace .
-	$(GO) build -trimpath -gcflags=all=-l -ldflags "-s -w" -o $(BUILD)/bin/entrypoint ./entrypoint
+	$(GO) build -trimpath -gcflags=all=-l -ldflags "-s -w -funcalign=16" -o $(BUILD)/bin/entrypoint ./entrypoint
 
 generate: ## regenerate committed files, or generate the JSON Schemas for editors
 	$(VARIANT)

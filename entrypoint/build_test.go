@@ -14,7 +14,7 @@ func TestBinaryIsSmallAndStatic(t *testing.T) {
 	for _, arch := range []string{"amd64", "arm64"} {
 		t.Run(arch, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "entrypoint")
-			build := exec.Command("go", "build", "-trimpath", "-gcflags=all=-l", "-ldflags", "-s -w", "-o", file, ".")
+			build := exec.Command("go", "build", "-trimpath", "-gcflags=all=-l", "-ldflags", "-s -w -funcalign=16", "-o", file, ".")
 			build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 			if out, err := build.CombinedOutput(); err != nil {
 				t.Fatalf("building the entrypoint failed: %v\n%s", err, out)

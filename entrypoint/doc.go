@@ -82,6 +82,6 @@
 // # Size
 //
 // Every step loads this binary, so it stays at about 3.5 MB and links only the standard library, without
-// net or os/exec. It is compiled without inlining, because it spends its time in system calls. Dropping encoding/json
-// would make it smaller, but would need a custom parser for untrusted input.
+// net or os/exec. It is built without inlining and with little padding between functions, because it spends its time in system calls.
+// Dropping encoding/json would make it smaller, but would need a custom parser for untrusted input.
 package main

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -95,16 +96,21 @@ func takeFilterEnv(args []string) []string {
 // supervise runs filters until one has finished. It signals started when the first is ready or has failed. If no filter can run, it
 // discards the output, so that the command does not block.
 func (f *logFilter) supervise(started chan<- struct{}) {
-	line, err := f.runFilter(started)
-	hasBackup := errors.Is(err, errKilled) // without it, another filter would lack the secrets of the earlier steps
-	for tries := 0; hasBackup && err != nil && !errors.Is(err, errFailed) && tries < maxTries; tries++ {
+	line, problem := f.runFilter(started)
+	hasBackup := problem == killed // without it, another filter would lack the secrets of the earlier steps
+	for tries := 0; hasBackup && problem != "" && problem != failed && tries < maxTries; tries++ {
 		time.Sleep(restartDelay) //nolint:forbidigo // nothing may end this wait, because the log still needs a filter
-		if line, err = f.runFilter(nil); errors.Is(err, errKilled) && !f.hasEnded() {
-			tries = 0
+		line, problem = f.runFilter(nil)
+		select {
+		case <-f.ended:
+		default:
+			if problem == killed { // it was ready, so it has made progress
+				tries = 0
+			}
 		}
 	}
-	if err != nil {
-		_, _ = syscall.Write(f.log[1], []byte("entrypoint: the rest of the log is left out, because the process that masks secrets "+err.Error()+"\n"))
+	if problem != "" {
+		_, _ = syscall.Write(f.log[1], []byte("entrypoint: the rest of the log is left out, because the process that masks secrets "+problem+"\n"))
 		for _, fd := range f.outputs {
 			go func() { _, _ = io.Copy(io.Discard, os.NewFile(uintptr(fd), "")) }()
 		}
@@ -113,69 +119,59 @@ func (f *logFilter) supervise(started chan<- struct{}) {
 	started <- struct{}{}
 }
 
-func (f *logFilter) hasEnded() bool {
-	select {
-	case <-f.ended:
-		return true
-	default:
-		return false
-	}
-}
-
-// These are the ways in which a filter ends early. They complete a sentence.
-var (
-	errKilled      = errors.New("was killed")
-	errKilledEarly = errors.New("was killed as it started")
-	errFailed      = errors.New("has failed") // it has logged the error, which another filter would have too
+// These are the ways in which a filter ends early.
+const (
+	killed      = "was killed"
+	killedEarly = "was killed as it started"
+	failed      = "has failed" // it has logged the error, which another filter would have too
+	cannotStart = "cannot start: "
 )
 
 // runFilter runs one filter until it exits, and returns its last line.
-func (f *logFilter) runFilter(ready chan<- struct{}) (line string, _ error) {
-	var input, progress [2]int
-	if err := errors.Join(syscall.Pipe2(input[:], syscall.O_CLOEXEC), syscall.Pipe2(progress[:], syscall.O_CLOEXEC)); err != nil {
-		return "", fmt.Errorf("cannot start: %w", err)
+func (f *logFilter) runFilter(ready chan<- struct{}) (line, problem string) {
+	// One socket carries the step's end to the filter, and the filter's progress back.
+	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return "", cannotStart + err.Error()
 	}
 	attr := &syscall.ProcAttr{Env: f.env, Sys: &syscall.SysProcAttr{Setpgid: true}}
-	for _, fd := range []int{input[0], f.log[0], f.log[1], f.outputs[0], f.outputs[1], progress[1], f.backup[0], f.backup[1]} {
+	for _, fd := range []int{ends[1], f.log[0], f.log[1], f.outputs[0], f.outputs[1], f.backup[0], f.backup[1]} {
 		attr.Files = append(attr.Files, uintptr(fd))
 	}
-	_, err := syscall.ForkExec(maskProgram(), []string{maskProgram()}, attr)
-	_, _ = syscall.Close(input[0]), syscall.Close(progress[1]) // only the filter uses these ends
-	end, reports, exited := os.NewFile(uintptr(input[1]), ""), os.NewFile(uintptr(progress[0]), ""), make(chan struct{})
-	defer reports.Close()
-	defer close(exited)
-	go func() {
-		defer end.Close()
-		select {
-		case <-f.ended:
-			_, _ = end.Write(f.end) // fails only if the filter has stopped
-		case <-exited:
-		}
-	}()
+	_, err = syscall.ForkExec(maskProgram(), []string{maskProgram()}, attr)
+	_ = syscall.Close(ends[1])
+	socket := os.NewFile(uintptr(ends[0]), "")
+	defer socket.Close()
 	if err != nil {
-		return "", fmt.Errorf("cannot start: %w", err)
+		return "", cannotStart + err.Error()
 	}
-	const readyByte, failedByte = 0, 1
+	go func() {
+		<-f.ended
+		_, _ = socket.Write(f.end) // fails only if the filter has stopped
+	}()
+	const failedByte = 1
 	first := make([]byte, 1)
-	if n, _ := reports.Read(first); n == 0 {
-		return "", errKilledEarly
-	} else if first[0] == readyByte && ready != nil {
+	if n, _ := socket.Read(first); n == 0 {
+		return "", killedEarly
+	} else if first[0] == failedByte {
+		return "", failed
+	} else if ready != nil {
 		ready <- struct{}{}
 	}
-	switch report, _ := io.ReadAll(reports); { // an error leaves the line incomplete
-	case first[0] == failedByte || bytes.HasSuffix(report, []byte{failedByte}):
-		return "", errFailed
-	case !bytes.HasSuffix(report, []byte("\n")):
-		return "", errKilled
+	switch report, _ := io.ReadAll(socket); { // an error leaves the line incomplete
+	case bytes.HasSuffix(report, []byte{failedByte}):
+		return "", failed
+	case bytes.HasSuffix(report, []byte("\n")):
+		return string(report[:len(report)-1]), ""
 	default:
-		return string(report), nil
+		return "", killed
 	}
 }
 
 // stop waits until the filter has copied all output and made its checks. It returns the filter's last line, or "".
 // Later messages go straight to the log, because the controller must get an oversized termination message unchanged.
 func (f *logFilter) stop(results []messageEntry, started int64) string {
-	f.end = fmt.Appendf(nil, `{"results":%s,"started":%d}`, encodeJSON(results), started)
+	f.end = []byte(`{"results":` + string(encodeJSON(results)) + `,"started":` + strconv.FormatInt(started, 10) + "}")
 	close(f.ended)
 	line := <-f.report
 	_, _ = syscall.Dup3(f.log[0], 1, 0), syscall.Dup3(f.log[1], 2, 0) // both descriptors are open
@@ -211,8 +207,9 @@ func (s *stepRunner) stopMasking(f *logFilter, started int64, exit stepExit) ste
 		written, _ := s.filterDeclaredResults(message)
 		results = append(results, written...)
 	}
-	marks, files, checked := strings.Cut(strings.TrimSuffix(f.stop(results, started), "\n"), "\t")
-	exit.secretMarks, exit.secretFiles, exit.hasSecrets = marks, files, marks != "" || !checked && len(results) > 0
+	exit.secrets = f.stop(results, started)
+	marks, _, checked := strings.Cut(exit.secrets, "\t")
+	exit.hasSecrets = marks != "" || !checked && len(results) > 0
 	if exit.hasSecrets && s.resultsInSidecar {
 		_ = overwriteFile(s.postFile+secretsSuffix, "") // if this fails, so does the post file, and the sidecar prints nothing
 	}

@@ -58,7 +58,8 @@ func (s *stepRunner) writeMessage(exit stepExit) error {
 	if err != nil {
 		return errors.Join(err, s.writeEntries(s.withErrorEntry(s.withOutdatedEntry(status, unreported), err, exit), false))
 	}
-	all = s.withEntryIfRoom(s.withEntryIfRoom(all, "Secrets", exit.secretMarks), "Files", exit.secretFiles)
+	marks, files, _ := strings.Cut(exit.secrets, "\t")
+	all = s.withEntryIfRoom(s.withEntryIfRoom(all, "Secrets", marks), "Files", files)
 	if !exit.commandRan {
 		return errors.Join(s.writeEntries(s.withOptionalEntry(all, "Writes", exit.writes), false), s.saveReportedResults(all, unreported))
 	}

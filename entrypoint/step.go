@@ -34,9 +34,8 @@ type stepExit struct {
 
 	unusedCaches []string // the result of useCaches
 
-	hasSecrets  bool   // the results contain a secret, or could not be checked
-	secretMarks string // identify those secrets, if they are known
-	secretFiles string // where the step has left secrets in shared volumes, if the filter has searched them
+	hasSecrets bool   // the results contain a secret, or could not be checked
+	secrets    string // the marks of those secrets, a tab, and where the step has left secrets in shared volumes; see logFilter.stop
 }
 
 // commandExited reports whether the command ran and did not time out. Only then can onError apply.

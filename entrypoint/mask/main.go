@@ -27,10 +27,10 @@
 //  3. The filter copies descriptor 3 to its standard output, and 4 to its standard error. After each
 //     read it looks for changed secrets, so a value is known before any output that contains it is
 //     copied. It never forgets a value.
-//  4. Standard input receives a [stepEnd]. The filter then copies the remaining output without waiting for background processes.
-//  5. The filter writes a 0 to descriptor 5 when it is ready, and a 1 after an error. When it has copied all output, it writes a line with the marks
+//  4. Standard input is a socket, and receives a [stepEnd]. The filter then copies the remaining output without waiting for background processes.
+//  5. The filter writes a 0 to that socket when it is ready, and a 1 after an error. When it has copied all output, it writes a line with the marks
 //     of the secrets in the results (see package secretmarks), a tab and, with -search, the locations of those in the changed files.
-//  6. Descriptors 6 and 7 are a pair of sockets, which hold a [backup]. If a filter is killed, the next one continues from there.
+//  6. Descriptors 5 and 6 are a pair of sockets, which hold a [backup]. If a filter is killed, the next one continues from there.
 //     It loses no secret and no output, but may repeat the output of the last read.
 //  7. The filter adds its own remarks to the log only with -explain.
 package main
@@ -55,11 +55,11 @@ import (
 
 // The descriptors that the entrypoint passes to the filter.
 const (
+	entrypointFD    = 0
 	commandStdoutFD = 3
 	commandStderrFD = 4
-	progressFD      = 5
-	backupSendFD    = 6
-	backupReceiveFD = 7
+	backupSendFD    = 5
+	backupReceiveFD = 6
 )
 
 func main() {
@@ -81,7 +81,7 @@ func run(args []string) error {
 	if args = argsFromEnvironment(); len(args) > 0 && args[0] == "filter" {
 		if err = runFilter(stateDir, args[1:]); err != nil {
 			logf("%v", err)
-			_, _ = unix.Write(progressFD, []byte{1}) // otherwise the entrypoint only restarts the filter in vain
+			_, _ = unix.Write(entrypointFD, []byte{1}) // otherwise the entrypoint only restarts the filter in vain
 			os.Exit(1)
 		}
 		return nil
@@ -131,7 +131,7 @@ func runFilter(stateDir string, args []string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := unix.Write(progressFD, []byte{0}); err != nil {
+	if _, err := unix.Write(entrypointFD, []byte{0}); err != nil {
 		return err
 	}
 	if err := filterOutput(outputs, known); err != nil {
@@ -193,7 +193,7 @@ func reportEnd(known *secrets, shared *workspaces, last bool) error {
 			}
 		}
 	}
-	_, err := fmt.Fprintf(os.NewFile(progressFD, "progress"), "%s\t%s\n", marks, locations)
+	_, err := fmt.Fprintf(os.Stdin, "%s\t%s\n", marks, locations)
 	return err
 }
 

@@ -151,11 +151,11 @@ func compile(ctx context.Context, c buildConfig, pkg string, p v1.Platform) ([]b
 	defer func() { _ = os.RemoveAll(dir) }()
 	file := filepath.Join(dir, "program")
 
-	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X main.version=" + c.version, "-o", file}
+	args, ldflags := []string{"build", "-trimpath", "-buildvcs=false", "-o", file}, "-s -w -X main.version="+c.version
 	if pkg == "./entrypoint" { // see "Size" in its package documentation
-		args = append(args, "-gcflags=all=-l")
+		args, ldflags = append(args, "-gcflags=all=-l"), ldflags+" -funcalign=16"
 	}
-	cmd := exec.CommandContext(ctx, "go", append(args, pkg)...)
+	cmd := exec.CommandContext(ctx, "go", append(args, "-ldflags", ldflags, pkg)...)
 	cmd.Dir = c.moduleDir
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOOS="+p.OS, "GOARCH="+p.Architecture)
 	if output, err := cmd.CombinedOutput(); err != nil {

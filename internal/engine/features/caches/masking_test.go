@@ -62,7 +62,8 @@ func TestCacheIsNotSavedIfAnEarlierTaskCouldNotReportItsSecrets(t *testing.T) {
 		run := &crds.TaskRun{}
 		fixture.Check(yaml.UnmarshalStrict([]byte(`{
   metadata: {name: r, labels: {tekton.dev/pipelineTask: t}, annotations: {millrace.dev/secret-files: "`+list+`"}},
-  spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}], taskSpec: {workspaces: [{name: w}], steps: [{image: i, command: [c]}]}}}`), run))
+  spec: {workspaces: [{name: w, persistentVolumeClaim: {claimName: c}}],
+    taskSpec: {workspaces: [{name: w}], steps: [{image: "i@sha256:1", command: [c]}]}}}`), run))
 		in := pod.Input{Run: run, Spec: run.Spec.TaskSpec, Config: pod.Config{Features: []pod.Feature{masking.TaskRuns().Pod, TaskRuns(nil, masking.Scan).Pod}}}
 		in.Notes.Put([]cache{{Name: "c", Dir: "/c"}})
 		save := string(pod.EncodeJSON(fixture.Must(pod.Build(in)).Pod.Spec.Containers[1]))
