@@ -14,8 +14,7 @@ import (
 func (s *stepRunner) spawn(path string, files []uintptr) (int, error) {
 	sys := &syscall.SysProcAttr{Setpgid: true}
 	attr := &syscall.ProcAttr{Env: os.Environ(), Files: files, Sys: sys}
-	// As in Tekton, a step can also enable hermetic mode by setting TEKTON_HERMETIC=1.
-	if !s.hermetic && (s.keepAliveAfterSuccess || os.Getenv("TEKTON_HERMETIC") != "1") {
+	if !s.isHermetic() {
 		pid, err := syscall.ForkExec(path, s.command, attr)
 		if err != nil {
 			return 0, explainExecError(path, err)
@@ -70,4 +69,9 @@ func identityIDMap(mapFile string, ownID int) []syscall.SysProcIDMap {
 		ranges = append(ranges, syscall.SysProcIDMap{ContainerID: first, HostID: first, Size: size})
 	}
 	return ranges
+}
+
+// isHermetic reports whether the command runs without a network. As in Tekton, a step can also ask for that by setting TEKTON_HERMETIC=1.
+func (s *stepRunner) isHermetic() bool {
+	return s.hermetic || !s.keepAliveAfterSuccess && os.Getenv("TEKTON_HERMETIC") == "1"
 }

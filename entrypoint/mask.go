@@ -31,6 +31,8 @@ type logFilter struct {
 	outputs [2]int // the read ends of the command's stdout and stderr
 	backup  [2]int // the sockets in which a filter leaves its state
 
+	holdsOthersSecrets bool // the backup has secrets of earlier steps, and the node lets a command attach a debugger to its parent
+
 	end    []byte // what the filter gets after the command; set before ended is closed
 	ended  chan struct{}
 	report chan string // receives the filter's last line, or "" if no filter could run
@@ -149,13 +151,14 @@ func (f *logFilter) runFilter(ready chan<- struct{}) (line, problem string) {
 		<-f.ended
 		_, _ = socket.Write(f.end) // fails only if the filter has stopped
 	}()
-	const failedByte = 1
+	const failedByte, protectByte = 1, 2
 	first := make([]byte, 1)
 	if n, _ := socket.Read(first); n == 0 {
 		return "", killedEarly
 	} else if first[0] == failedByte {
 		return "", failed
 	} else if ready != nil {
+		f.holdsOthersSecrets = first[0] == protectByte
 		ready <- struct{}{}
 	}
 	switch report, _ := io.ReadAll(socket); { // an error leaves the line incomplete
@@ -188,6 +191,9 @@ func (s *stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) 
 		return nil, err
 	}
 	f, err := startLogFilter(s.maskArgs)
+	if err == nil && f.holdsOthersSecrets && !s.isHermetic() { // a hermetic command is in another user namespace, so it cannot attach
+		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0) //nolint:dogsled // it cannot fail with these arguments
+	}
 	return f, errors.Join(err, os.Setenv("MILLRACE_MASK", maskProgram()))
 }
 

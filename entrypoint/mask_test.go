@@ -118,6 +118,15 @@ func TestStepCannotReadTheFiltersMemory(t *testing.T) {
 	equal(t, "stdout", c.stdout.String(), "mask\n")
 }
 
+// The entrypoint holds the backup of the filter's secrets, so a step must not be able to take control of it.
+func TestStepCannotOpenTheMemoryOfAnEntrypointWithOtherStepsSecrets(t *testing.T) {
+	p := newMaskedPod(t, 2)
+	first, second := asNobody(p.masked(`echo first >/proc/$PPID/fd/1`, token)), asNobody(p.masked(`cat /proc/$PPID/mem`, nil)).start()
+	first.wantExit(0).wantLog("first\n", "")
+	equal(t, "exit code", second.exit(), 1)
+	second.wantStderr("mem: Permission denied")
+}
+
 // asNobody makes a step that would run as root run as another user.
 func asNobody(c *container) *container {
 	if os.Geteuid() == 0 {

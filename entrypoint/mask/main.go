@@ -28,7 +28,8 @@
 //     read it looks for changed secrets, so a value is known before any output that contains it is
 //     copied. It never forgets a value.
 //  4. Standard input is a socket, and receives a [stepEnd]. The filter then copies the remaining output without waiting for background processes.
-//  5. The filter writes a 0 to that socket when it is ready, and a 1 after an error. When it has copied all output, it writes a line with the marks
+//  5. The filter writes a 0 to that socket when it is ready, or a 2 if the entrypoint must also make itself undumpable, and a 1
+//     after an error. When it has copied all output, it writes a line with the marks
 //     of the secrets in the results (see package secretmarks), a tab and, with -search, the locations of those in the changed files.
 //  6. Descriptors 5 and 6 are a pair of sockets, which hold a [backup]. If a filter is killed, the next one continues from there.
 //     It loses no secret and no output, but may repeat the output of the last read.
@@ -131,7 +132,11 @@ func runFilter(stateDir string, args []string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := unix.Write(entrypointFD, []byte{0}); err != nil {
+	ready := []byte{0}
+	if len(known.borrowed) > 0 && childrenMayTrace() {
+		ready[0] = 2
+	}
+	if _, err := unix.Write(entrypointFD, ready); err != nil {
 		return err
 	}
 	if err := filterOutput(outputs, known); err != nil {
@@ -141,6 +146,12 @@ func runFilter(stateDir string, args []string) error {
 		return err
 	}
 	return reportEnd(known, shared, *last)
+}
+
+// childrenMayTrace reports whether the step's command could attach a debugger to the entrypoint, and so get the backup.
+func childrenMayTrace() bool {
+	scope, _ := os.ReadFile("/proc/sys/kernel/yama/ptrace_scope") // a kernel without Yama lacks the file
+	return len(scope) == 0 || scope[0] == '0'
 }
 
 // loadSecrets gives known its secrets and its backup.

@@ -30,6 +30,7 @@ type secrets struct {
 	explain    bool // log what is not masked
 
 	values        map[string]string // the name of each value, which may be empty
+	borrowed      map[string]bool   // the values that only an earlier step was given
 	added         []string          // the values whose patterns are not in current
 	unsaved       []record          // what the backup lacks
 	located       []string          // the values that earlier tasks have left in a workspace
@@ -67,8 +68,13 @@ func (s *secrets) load(last bool) error {
 	}
 	own := s.leftOut
 	s.leftOut = nil
+	ownValues := len(s.added)
 	if s.addRecords(string(content)) < len(content) {
 		return fmt.Errorf("%s is damaged", file)
+	}
+	s.borrowed = map[string]bool{}
+	for _, value := range s.added[ownValues:] {
+		s.borrowed[value] = true
 	}
 	s.logged = len(s.leftOut) // only one step reports each name
 	for _, name := range own {
@@ -128,6 +134,7 @@ func (s *secrets) addFile(path, content string) { s.addNamed(path, content, path
 
 // addNamed adds a value, unless its form and one of its keys show that it is public. name is for the log.
 func (s *secrets) addNamed(name, value string, keys ...string) {
+	delete(s.borrowed, value)
 	finder, text := s.public, strings.Trim(value, whitespace)
 	finder.disabled = false
 	isPublic := finder.isCommonWord(text, keys...) || slices.ContainsFunc(keys, func(key string) bool { return finder.isPublicValue(key, text) })
