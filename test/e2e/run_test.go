@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/test/util/audit"
 )
@@ -150,6 +152,27 @@ spec:
 		return err == nil && second != first
 	})
 	s.untilReason("waits", "Pending")
+}
+
+// The status is the one that a controller leaves if it crashes just before it creates the pod. Only the API server's history shows that
+// no pod has run since.
+func TestSubmittedPodIsCreatedOnlyIfTheHistoryShowsNone(t *testing.T) {
+	t.Parallel()
+	s := newSpace(t)
+	var pods metav1.List
+	noError(t, json.Unmarshal([]byte(s.must("get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods")), &pods))
+	for name, c := range map[string]struct{ since, want string }{"recent": {pods.ResourceVersion, "Succeeded"}, "forgotten": {"1", "PodDeleted"}} {
+		s.create(`
+apiVersion: tekton.dev/v1
+kind: TaskRun
+metadata: {name: ` + name + `}
+spec: {status: TaskRunPending, taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}}
+`)
+		s.untilReason(name, "TaskRunPending")
+		s.must("patch", "taskrun", name, "--subresource=status", "--type=merge", "-p", `{"status":{"annotations":{"millrace.dev/pod-submitted":"`+c.since+`"}}}`)
+		s.must("patch", "taskrun", name, "--type=merge", "-p", `{"spec":{"status":null}}`)
+		s.untilReason(name, c.want)
+	}
 }
 
 func TestCancelledTaskRunTerminatesItsSteps(t *testing.T) {
