@@ -11,8 +11,8 @@ import (
 )
 
 // ancestorsFilesArrive checks invariant I31: a step gets the workspace files of every TaskRun that it depends on. Each TaskRun's files must come from its last
-// attempt that ran a command, even if that attempt failed. Only a finally task may run with missing or conflicting files, and its PipelineRun must then not
-// succeed. Nor may a PipelineRun succeed if one of its TaskRuns failed to transfer files.
+// attempt that ran a command, even if that attempt failed. Only a finally task may run with missing or conflicting files, which must be
+// recorded. Its PipelineRun must then not succeed. Nor may a PipelineRun succeed if one of its TaskRuns failed to transfer files.
 func ancestorsFilesArrive(c checker) {
 	k := filesCheck{c, map[*Run]string{}}
 	c.onTaskRunUpdate(k.seeStatus)
@@ -68,8 +68,12 @@ func (k filesCheck) checkFiles(pod *Pod) {
 			}
 		}
 	}
-	if len(problems) > 0 {
-		k.ranOnIncompleteFiles(pod, slices.Min(problems))
+	if len(problems) == 0 {
+		return
+	}
+	k.ranOnIncompleteFiles(pod, slices.Min(problems))
+	if inputs, _ := crds.RegistryWorkspacesOf(pod.run.taskRun().Annotations, nil); len(inputs.Lost) == 0 {
+		k.reportf("%s, and its TaskRun knows of no loss", slices.Min(problems))
 	}
 }
 
