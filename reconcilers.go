@@ -65,7 +65,7 @@ func (a *app) buildTaskRunReconciler() {
 			KnownPod:          a.pods.Known,
 			TaskRuns:          a.taskRuns.Indexer,
 			Pods:              a.pods.Indexer,
-			PodsVersion:       a.pods.Indexer.ResourceVersion,
+			PodsVersion:       a.pods.ResourceVersion,
 		},
 		Client:   taskrun.NewAPIClient(a.API.Tekton, a.API.CoreV1),
 		Gate:     c.gate,

@@ -63,14 +63,12 @@ func (n restoredNamespace) key(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: n.name, Name: name}
 }
 
-// copyRun creates a PipelineRun like a stored one, and lets the controller start it.
-func (n restoredNamespace) copyRun(stored, name string) { n.copyRunWith(stored, name, nil) }
-
-// rerun is like copyRun, but the copy continues the stored run.
+// rerun creates a PipelineRun that continues a stored one.
 func (n restoredNamespace) rerun(stored, name string) {
 	n.copyRunWith(stored, name, map[string]string{crds.AnnotationRerunOf: stored})
 }
 
+// copyRunWith creates a PipelineRun like a stored one, with further annotations, and lets the controller start it.
 func (n restoredNamespace) copyRunWith(stored, name string, annotations map[string]string) {
 	source, _ := n.server.Object(crds.ResourcePipelineRuns, n.key(stored))
 	annotations = collect.Merged(source.GetAnnotations(), annotations)

@@ -192,7 +192,7 @@ func (s *stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) 
 	}
 	f, err := startLogFilter(s.maskArgs)
 	if err == nil && f.holdsOthersSecrets && !s.isHermetic() { // a hermetic command is in another user namespace, so it cannot attach
-		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0) //nolint:dogsled // it cannot fail with these arguments
+		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0) // it cannot fail with these arguments
 	}
 	return f, errors.Join(err, os.Setenv("MILLRACE_MASK", maskProgram()))
 }

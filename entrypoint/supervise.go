@@ -162,7 +162,7 @@ func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, st
 				killOrder = whenCreated(s.control + ".kill")
 			}
 			send(syscall.Signal(s.stopSignal))
-		case <-killOrder:
+		case <-killOrder: //nolint:errcheck // the file exists, or waiting for it has failed; both end the sidecar
 			_ = syscall.Kill(pid, syscall.SIGKILL)
 		case <-killTimer:
 			_ = syscall.Kill(pid, syscall.SIGKILL)
@@ -177,14 +177,14 @@ func (s sidecarSupervisor) wait(pid int, signals <-chan os.Signal) (code int, st
 
 // stop runs the preStop hook, and then sends the stop signal. As with the kubelet, a hook that fails does not prevent the signal.
 func (s sidecarSupervisor) stop(pid int) {
-	time.Sleep(s.preStopSleep)
+	time.Sleep(s.preStopSleep) //nolint:forbidigo // this goroutine ends with the process
 	if len(s.preStop) > 0 {
 		hook, err := startInThisGroup(s.preStop)
 		if err != nil {
 			logf("not running the preStop hook: %v", err)
 		}
 		for err == nil && syscall.Kill(hook, 0) == nil { // waitAndReapOrphans reaps it
-			time.Sleep(10 * time.Millisecond)
+			time.Sleep(10 * time.Millisecond) //nolint:forbidigo // this goroutine ends with the process
 		}
 	}
 	_ = syscall.Kill(pid, syscall.Signal(s.stopSignal))

@@ -45,7 +45,7 @@ func stopSidecars(grace context.Context, sidecars []string) error {
 	}
 	start := time.Now()
 	for _, sidecar := range sidecars {
-		for killed := false; isLocked(sidecar + ".lock"); time.Sleep(pollInterval) {
+		for killed := false; isLocked(sidecar + ".lock"); time.Sleep(pollInterval) { //nolint:forbidigo // the push must wait for the lock
 			if killed || grace.Err() == nil || time.Since(start) < minSidecarGrace {
 				continue
 			}

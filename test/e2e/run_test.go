@@ -169,7 +169,8 @@ metadata: {name: ` + name + `}
 spec: {status: TaskRunPending, taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}}
 `)
 		s.untilReason(name, "TaskRunPending")
-		s.must("patch", "taskrun", name, "--subresource=status", "--type=merge", "-p", `{"status":{"annotations":{"millrace.dev/pod-submitted":"`+c.since+`"}}}`)
+		s.must("patch", "taskrun", name, "--subresource=status", "--type=merge",
+			"-p", `{"status":{"annotations":{"millrace.dev/pod-submitted":"`+c.since+`"}}}`)
 		s.must("patch", "taskrun", name, "--type=merge", "-p", `{"spec":{"status":null}}`)
 		s.untilReason(name, c.want)
 	}

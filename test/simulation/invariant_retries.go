@@ -42,7 +42,8 @@ func causesOf(attempt crds.TaskRunStatus) []string {
 	c := conditionOf(attempt)
 	causes := []string{c.Reason}
 	rebooted := slices.ContainsFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.Reason == "Unknown" })
-	if rebooted || c.Reason == string(crds.TaskRunReasonPodDeleted) || containsAny(c.Message, []string{"DeletionByPodGC", kubelet.ShuttingDown, kubelet.NoDevices}) {
+	nodeFailed := rebooted || containsAny(c.Message, []string{"DeletionByPodGC", kubelet.ShuttingDown, kubelet.NoDevices})
+	if nodeFailed || c.Reason == string(crds.TaskRunReasonPodDeleted) {
 		causes = append(causes, string(crds.TaskRunReasonPodEvicted))
 	}
 	i := slices.IndexFunc(attempt.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.Terminated.ExitCode != 0 })

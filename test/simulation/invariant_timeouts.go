@@ -45,30 +45,30 @@ func taskVerdictFollowsSteps(c checker) {
 	})
 }
 
-// pipelineVerdictFollowsSteps checks the same for a PipelineRun.
-func pipelineVerdictFollowsSteps(c checker) {
-	// finished reports whether a child's steps succeeded on the wanted side of the deadline.
-	var finished func(child *Run, deadline time.Time, late bool) bool
-	finished = func(child *Run, deadline time.Time, late bool) bool {
-		if child.resource == "pipelineruns" {
-			one := func(c *Run) bool { return finished(c, deadline, late) }
-			return late && slices.ContainsFunc(child.children, one) || !late && child.startedAllTasks() && count(child.children, one) == len(child.children)
-		}
-		if len(child.Pods) == 0 || child.Deleted {
-			return false
-		}
-		pod := child.Pods[len(child.Pods)-1]
-		return late && pod.succeededLate(deadline) || !late && !pod.damaged && pod.succeededInTime(deadline)
+// stepsSucceeded reports whether the steps of a child run succeeded on the wanted side of a deadline.
+func (r *Run) stepsSucceeded(deadline time.Time, late bool) bool {
+	if r.resource == "pipelineruns" {
+		one := func(c *Run) bool { return c.stepsSucceeded(deadline, late) }
+		return late && slices.ContainsFunc(r.children, one) || !late && r.startedAllTasks() && count(r.children, one) == len(r.children)
 	}
+	if len(r.Pods) == 0 || r.Deleted {
+		return false
+	}
+	pod := r.Pods[len(r.Pods)-1]
+	return late && pod.succeededLate(deadline) || !late && !pod.damaged && pod.succeededInTime(deadline)
+}
+
+// pipelineVerdictFollowsSteps checks invariant I30b for a PipelineRun.
+func pipelineVerdictFollowsSteps(c checker) {
 	c.onEnd(func() {
 		for _, p := range filtered(c.PipelineRuns, func(p *Run) bool { return !p.Completed.IsZero() }) {
 			allEarly := p.startedAllTasks()
 			for _, child := range p.children {
 				deadline, limited := p.deadlineOf(child.task)
-				if limited && !p.state().failed && finished(child, deadline, true) {
+				if limited && !p.state().failed && child.stepsSucceeded(deadline, true) {
 					c.reportf("%s succeeded, although the steps of %s finished after the deadline", p, child)
 				}
-				allEarly = allEarly && limited && finished(child, deadline, false)
+				allEarly = allEarly && limited && child.stepsSucceeded(deadline, false)
 			}
 			if allEarly && p.state().Reason == string(crds.PipelineRunReasonTimedOut) {
 				c.reportf("%s timed out, although all of its steps succeeded before the deadline", p)

@@ -65,9 +65,9 @@ func (s releaseSetup) pipeline(ns string, gated bool) *crds.Pipeline {
 	} else if s.nested {
 		deploy = nestedTask("deploy", pipelineRun(deploy))
 	}
-	var smoke, teardown []string
-	for _, region := range s.regions {
-		smoke, teardown = append(smoke, "smoke="+region), append(teardown, "teardown="+region)
+	smoke, teardown := make([]string, len(s.regions)), make([]string, len(s.regions))
+	for i, region := range s.regions {
+		smoke[i], teardown[i] = "smoke="+region, "teardown="+region
 	}
 	m := pipelineRun(pipelineTask("build", "sleep=8s"), pipelineTask("scan", "scan"), deploy.after("build"),
 		pipelineTask("smoke", smoke...).after("deploy"), pipelineTask("publish", "publish").after("smoke", "scan"))

@@ -16,8 +16,9 @@ func observedAfter(submitted string, final bool, change func(*corev1.Pod)) (*Rec
 	run.Status.Annotations = map[string]string{crds.StatusPodSubmitted: submitted}
 	pod := &corev1.Pod{
 		Namespace: "ci", Name: layout.PodName(run), ResourceVersion: "20",
-		Labels: map[string]string{crds.LabelTaskRun: run.Name, crds.LabelTaskRunUID: "u1"}, Annotations: map[string]string{crds.AnnotationReady: crds.ReadyValue},
-		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
+		Labels:      map[string]string{crds.LabelTaskRun: run.Name, crds.LabelTaskRunUID: "u1"},
+		Annotations: map[string]string{crds.AnnotationReady: crds.ReadyValue},
+		Spec:        corev1.PodSpec{Containers: []corev1.Container{{Name: "step-a"}}},
 	}
 	change(pod)
 	r := &Reconciler{parts: Parts{Caches: Caches{PodsVersion: func() string { return "15" }}}}

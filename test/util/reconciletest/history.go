@@ -3,12 +3,15 @@ package reconciletest
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"millrace/test/util/fixture"
 )
 
 // An event is one change of an object, as a watch sends it.
@@ -37,7 +40,7 @@ func (s *Server) LastDeleted(kind, label string) (object []byte) {
 			selected = e.Object
 		}
 		if selected != nil && (e.Type == watch.Deleted || !hasLabel) {
-			object, _ = json.Marshal(selected.Object) // it was decoded from JSON
+			object = fixture.Must(json.Marshal(selected.Object))
 		}
 	}
 	return object
@@ -54,7 +57,7 @@ func (s *Server) replay(r *Request) ([]byte, error) {
 	bookmark.SetResourceVersion(strconv.Itoa(s.version))
 	name := strings.TrimPrefix(r.Query.Get("fieldSelector"), "metadata.name=")
 	var body bytes.Buffer
-	for _, e := range append(s.history[:len(s.history):len(s.history)], event{Type: watch.Bookmark, Object: bookmark}) {
+	for _, e := range append(slices.Clip(s.history), event{Type: watch.Bookmark, Object: bookmark}) {
 		if e.Type == watch.Bookmark || e.version > since && e.Object.GetKind() == r.Kind && e.Object.GetName() == name {
 			e.Object.SetAPIVersion("v1")
 			if err := json.NewEncoder(&body).Encode(e); err != nil {

@@ -103,11 +103,12 @@ func parseRequest(in *http.Request) (*Request, error) {
 		r.Resource.Group = path.Dir(groupVersion)
 	}
 	r.Body, err = readBody(in)
-	if in.Method == http.MethodPost {
+	switch {
+	case in.Method == http.MethodPost:
 		r.Verb, r.Name = "create", decode(r.Body).GetName()
-	} else if r.Query.Has("watch") {
+	case r.Query.Has("watch"):
 		r.Verb = "watch"
-	} else if r.Name == "" {
+	case r.Name == "":
 		r.Verb = "list"
 	}
 	return r, err

@@ -22,6 +22,8 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apimachinery/pkg/watch"
+
+	"millrace/test/util/fixture"
 )
 
 // Namespace is the only namespace that the fake API server serves. A reconciler can read objects of other namespaces only from its cache.
@@ -55,8 +57,7 @@ func (s *Server) Remove(kind, name string) {
 	delete(s.objects[kind], name)
 	s.version++
 	object.SetResourceVersion(strconv.Itoa(s.version))
-	raw, _ := json.Marshal(object.Object) // it was decoded from JSON
-	s.publish(kind, watch.Deleted, raw)
+	s.publish(kind, watch.Deleted, fixture.Must(json.Marshal(object.Object)))
 }
 
 // put stores an object under a new resourceVersion.

@@ -277,7 +277,7 @@ func (p *placer) forImages(use buildcache.Use, dir string) (buildcache.Use, erro
 	for _, c := range writers {
 		image, err := p.ImageOf(c)
 		if err != nil {
-			return use, fmt.Errorf("its files could be those of another image; name the image by digest: %.400s", err)
+			return use, fmt.Errorf("its files could be those of another image; name the image by digest: %.400w", err)
 		}
 		images = append(images, image)
 	}

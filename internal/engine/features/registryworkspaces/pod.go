@@ -33,7 +33,7 @@ func addContainers(d *pod.Draft) pod.Addition {
 	}
 	volumes := []corev1.Volume{pod.EmptyDir(transfer.StateVolume)}
 	if slices.ContainsFunc(d.SidecarContainers, isWriter) {
-		volumes = append(volumes, pod.EmptyDir(pod.SidecarControl.Name))
+		volumes = append(volumes, pod.EmptyDir(pod.SidecarControl().Name))
 	}
 	return pod.Addition{
 		Volumes: volumes, Init: []corev1.Container{pull}, Trailing: []corev1.Container{push},
@@ -58,7 +58,7 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 	push = transfer.AfterSteps(d, pull)
 	push.Args = append(push.Args, stepMountFlags(d, registry)...)
 	if flags := sidecarFlags(d.SidecarContainers); len(flags) > 0 {
-		push.Args, push.VolumeMounts = append(push.Args, flags...), append(push.VolumeMounts, pod.SidecarControl)
+		push.Args, push.VolumeMounts = append(push.Args, flags...), append(push.VolumeMounts, pod.SidecarControl())
 	}
 	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceIdentical]; patterns != "" {
 		push.Args = append(push.Args, "-identical", pod.EscapeDollars(patterns))
@@ -92,7 +92,7 @@ func sidecarFlags(sidecars []corev1.Container) (flags []string) {
 }
 
 func isWriter(sidecar corev1.Container) bool {
-	return slices.ContainsFunc(sidecar.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == pod.SidecarControl.Name })
+	return slices.ContainsFunc(sidecar.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == pod.SidecarControl().Name })
 }
 
 // stepMountFlags tells the push container where the steps can write to each workspace. It needs that to find the credential files in their HOME.

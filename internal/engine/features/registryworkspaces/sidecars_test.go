@@ -42,7 +42,7 @@ func podWithSidecars(t *testing.T, step, sidecars string) (*corev1.Pod, error) {
 func commandLine(p *corev1.Pod, container string) string {
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		if c.Name == container {
-			return strings.ReplaceAll(strings.Join(slices.Concat(c.Command, c.Args), " "), pod.SidecarControl.MountPath+"/sidecar-", "")
+			return strings.ReplaceAll(strings.Join(slices.Concat(c.Command, c.Args), " "), pod.SidecarControl().MountPath+"/sidecar-", "")
 		}
 	}
 	return ""
@@ -85,7 +85,7 @@ func TestPushDoesNotWaitForASidecarThatCannotWrite(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, commandLine(p, "sidecar-a"), "init")
 	require.Equal(t, strings.Contains(commandLine(p, layout.PushContainer), "-sidecars"), false)
-	require.Equal(t, slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == pod.SidecarControl.Name }), false)
+	require.Equal(t, slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == pod.SidecarControl().Name }), false)
 }
 
 func TestSidecarThatCanWriteAndCannotBeStoppedIsRejected(t *testing.T) {

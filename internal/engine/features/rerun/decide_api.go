@@ -36,7 +36,8 @@ type remoteVersioner func(kind string, ref crds.ResolverRef) (string, error)
 type selector func(source *crds.PipelineRun, get rerunplan.Getter) (rerunplan.Plan, error)
 
 // decide selects the tasks of source to reuse, and verifies them. problem says why source is unavailable.
-func (r loader) decide(ctx context.Context, source *crds.PipelineRun, selectTasks selector, remoteVersion remoteVersioner) (d decision, problem string, err error) {
+func (r loader) decide(ctx context.Context, source *crds.PipelineRun, selectTasks selector, remoteVersion remoteVersioner,
+) (d decision, problem string, err error) {
 	facts := rerunplan.Facts{Run: r.Run, Child: r.newChildGetter(ctx), PodTemplate: r.Config.PodTemplate}
 	facts.Version = func(kind, name string) (string, error) {
 		if ref, ok := rerunplan.RemoteRef(name); ok {

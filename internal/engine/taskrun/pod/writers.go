@@ -15,14 +15,16 @@ import (
 	"millrace/internal/engine/taskrun/workspace"
 )
 
-// SidecarControl is mounted by each sidecar that can write to a registry workspace, and by the container that pushes the workspace.
+// SidecarControl returns a mount of each sidecar that can write to a registry workspace, and of the container that pushes the workspace.
 // That container stops those sidecars first, so that it also pushes what they write as they stop. The kubelet cannot stop them
 // instead: it stops only whole pods, and would kill the push after the grace period.
-var SidecarControl = corev1.VolumeMount{Name: layout.VolumePrefix + "sidecar-control", MountPath: "/tekton/sidecar-control"}
+func SidecarControl() corev1.VolumeMount {
+	return corev1.VolumeMount{Name: layout.VolumePrefix + "sidecar-control", MountPath: "/tekton/sidecar-control"}
+}
 
 // ControlFile returns the prefix of a sidecar's files in SidecarControl.
 func ControlFile(sidecar corev1.Container) string {
-	return SidecarControl.MountPath + "/" + sidecar.Name
+	return SidecarControl().MountPath + "/" + sidecar.Name
 }
 
 func (b podBuilder) writesToRegistryWorkspace(s crds.Sidecar, workspaces workspace.Set) bool {
@@ -73,7 +75,7 @@ func (b podBuilder) superviseWriter(c *corev1.Container, name string) error {
 	if c.RestartPolicy != nil {
 		flags = append(flags, "-stay")
 	}
-	supervise(c, flags, signal, SidecarControl, command)
+	supervise(c, flags, signal, SidecarControl(), command)
 	return nil
 }
 
