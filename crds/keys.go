@@ -414,6 +414,8 @@ const (
 	StatusRefusedPods = "millrace.dev/refused-pods"
 	// StatusStoppedAttempt holds the outcome of a failed attempt, as JSON, until its stopped pod has pushed any workspace files and reported its end.
 	StatusStoppedAttempt = "millrace.dev/workspace-saving"
+	// StatusTasksStoppedAt is when a PipelineRun with finally tasks stopped its other tasks at timeouts.tasks, before timeouts.pipeline.
+	StatusTasksStoppedAt = "millrace.dev/tasks-stopped-at"
 	// StatusCustomTaskDeadline is the time at which a stopping run no longer waits for its cancelled custom tasks.
 	StatusCustomTaskDeadline = "millrace.dev/custom-task-deadline"
 	// StatusRejected, per task, says why the task's child runs cannot be created.

@@ -274,7 +274,7 @@ func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
 // progress returns the state of an unfinished TaskRun, and what it is doing or waiting for.
 func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event) (State, string) {
 	switch phase := t.Phases[len(t.Phases)-1].Kind; {
-	case tr.IsCancelled():
+	case tr.IsCancelled() && !strings.HasPrefix(t.Message, `node "`):
 		return Running, t.waitsFor(logs.RoutineWait, "being cancelled")
 	case t.Reason == string(crds.TaskRunReasonToBeRetried):
 		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)

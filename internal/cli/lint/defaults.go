@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -18,6 +19,7 @@ func checkParamDefaults(o *Object) {
 	switch v := o.Typed.(type) {
 	case *crds.Task:
 		checkTaskDefaults(o, &v.Spec, at)
+		checkUndeclaredInDefaults(o, v.Spec.Params, at)
 	case *crds.TaskRun:
 		checkTaskDefaults(o, v.Spec.TaskSpec, at.Child("taskSpec"))
 	case *crds.Pipeline:
@@ -48,5 +50,24 @@ func checkTaskDefaults(o *Object, spec *crds.TaskSpec, at *field.Path) {
 		o.report(ruleParamDefault, Warning, at.Child("params").Index(i).Child("default").String(), fmt.Sprintf(
 			"$(%.80[1]s) gives that param's default here, even if a run passes another value: remove this default, or use $(%.80[1]s) in the steps",
 			references[i]))
+	}
+}
+
+// checkUndeclaredInDefaults warns of a default that names a param which its Task lacks. An embedded task may get that param from its run.
+func checkUndeclaredInDefaults(o *Object, params crds.ParamSpecs, at *field.Path) {
+	for i, param := range params {
+		if param.Default == nil {
+			continue
+		}
+		for _, name := range variables.ParamReferences(param.Default.StringVal) {
+			declares := func(p crds.ParamSpec) bool {
+				rest, ok := strings.CutPrefix(name, "params."+p.Name)
+				return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
+			}
+			if !slices.ContainsFunc(params, declares) {
+				o.report(ruleParamDefault, Warning, at.Child("params").Index(i).Child("default").String(),
+					fmt.Sprintf("$(%.80s) names no param of this Task, so steps get it as text: correct the name, or declare the param", name))
+			}
+		}
 	}
 }

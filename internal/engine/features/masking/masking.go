@@ -22,7 +22,7 @@ import (
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
 		Pod:              pod.Feature{Resize: makeRoom, Add: addToPod},
-		Plan:             planner.Feature{Message: hideInMessage, Progress: recordLocations, End: recordMarks, Revise: measureBeforePod},
+		Plan:             planner.Feature{Message: hideInMessage, Progress: recordLocations, Stop: awaitLocations, End: recordMarks, Revise: measureBeforePod},
 		ObservePodInputs: expectSecrets,
 		Rejected:         dropRoom,
 	}

@@ -111,6 +111,16 @@ func recordLocations(pl *planner.Planner, s crds.TaskRunStatus) crds.TaskRunStat
 	return s
 }
 
+// awaitLocations delays the end of a cancelled or timed-out attempt until its stopped steps have reported where they left secrets.
+func awaitLocations(pl *planner.Planner, out planner.Outcome) (planner.Plan, bool) {
+	searches := slices.ContainsFunc(pl.Pod.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, searchFlag) })
+	stopped := pl.State == planner.Cancelled || pl.State == planner.TimedOut
+	if !searches || !stopped || !status.MayBeAhead(pl.Pod) || pl.NodeProblem() != "" {
+		return planner.Plan{}, false
+	}
+	return pl.StopAndAwaitReport(out, planner.StoppedAttempt{NeedsReport: true}), true
+}
+
 func sharesWorkspaces(run *crds.PipelineRun) bool {
 	isPVC := func(w crds.WorkspaceBinding) bool {
 		return w.PersistentVolumeClaim != nil || w.VolumeClaimTemplate != nil

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"strings"
+	"time"
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
@@ -53,7 +54,10 @@ func (p *Planner) applyDeadlines() (_ Plan, ok bool) {
 			}
 		}
 	}
+	reservesFinally := !p.DAG.Expired.Pipeline && len(p.DAG.Finally()) > 0 && p.Run.Status.FinallyStartTime == nil
 	switch {
+	case awaited && reservesFinally && p.Run.Status.Annotations[crds.StatusTasksStoppedAt] == "":
+		return p.storeThenAdvance(map[string]string{crds.StatusTasksStoppedAt: p.Now.UTC().Format(time.RFC3339)}), false
 	case awaited:
 		plan := cancelAllChildren(overdue, messageTimedOut)
 		plan.Why = "a deadline has passed, but steps may have finished before it"

@@ -46,9 +46,23 @@ type Expired struct{ Pipeline, Tasks, Finally bool }
 // Expired returns the timeouts that have expired by now.
 func (t Timeouts) Expired(status *crds.PipelineRunStatus, now time.Time) Expired {
 	return Expired{
-		Pipeline: HasElapsed(status.StartTime, t.Pipeline, now),
+		Pipeline: HasElapsed(pipelineStart(status), t.Pipeline, now),
 		Tasks:    HasElapsed(status.StartTime, t.Tasks, now),
 		Finally:  HasElapsed(status.FinallyStartTime, t.Finally, now),
+	}
+}
+
+// pipelineStart returns the time from which timeouts.pipeline counts, or nil while it is paused. It pauses while the tasks that
+// timeouts.tasks has stopped are awaited, so that the finally tasks get the time that is reserved for them.
+func pipelineStart(status *crds.PipelineRunStatus) *metav1.Time {
+	stopped, err := time.Parse(time.RFC3339, status.Annotations[crds.StatusTasksStoppedAt])
+	switch {
+	case err != nil, status.StartTime == nil:
+		return status.StartTime
+	case status.FinallyStartTime == nil:
+		return nil
+	default:
+		return new(metav1.NewTime(status.StartTime.Add(status.FinallyStartTime.Sub(stopped))))
 	}
 }
 
@@ -69,7 +83,7 @@ func (t Timeouts) UntilNext(status *crds.PipelineRunStatus, now time.Time) (wait
 			wait = timing.Soonest(wait, max(time.Millisecond, start.Add(limit).Sub(now)))
 		}
 	}
-	consider(status.StartTime, t.Pipeline)
+	consider(pipelineStart(status), t.Pipeline)
 	consider(status.StartTime, t.Tasks)
 	consider(status.FinallyStartTime, t.Finally)
 	return wait

@@ -175,6 +175,7 @@ func (b *Builder) completedStatus(status crds.PipelineRunStatus, condition crds.
 	status.Annotations = maps.Clone(status.Annotations)
 	delete(status.Annotations, crds.StatusSubstituted)
 	delete(status.Annotations, crds.StatusNamedMatrices)
+	delete(status.Annotations, crds.StatusTasksStoppedAt)
 	if status.Annotations[crds.StatusReuseInputs] == "" && origin.Of(b.Run, status.Annotations) == origin.Of(b.Run, nil) {
 		delete(status.Annotations, crds.StatusCodeOrigin) // no retest needs it, and a rerun finds the same in the metadata
 	}

@@ -3,6 +3,7 @@ package planner
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -32,6 +33,8 @@ type StoppedAttempt struct {
 
 	// Signalled is set if the steps had ended after a signal, and only the report of an eviction was missing.
 	Signalled bool `json:"signalled,omitempty"`
+	// NeedsReport is set if a feature needs the report, even though it may not change the outcome.
+	NeedsReport bool `json:"needsReport,omitempty"`
 
 	CommandsRan bool   `json:"commandsRan,omitempty"`
 	Transfer    string `json:"transfer,omitempty"` // the workspace pull or push that was unfinished when the attempt failed
@@ -70,11 +73,17 @@ func (pl *Planner) StopAndAwaitReport(out Outcome, stopped StoppedAttempt) Plan 
 	stopped.Reason, stopped.Message, stopped.Cause = crds.TaskRunReason(out.Condition.Reason), out.Condition.Message, pl.CauseOf(out.Condition)
 	stopped.Results, stopped.Artifacts, runStatus.Results, runStatus.Artifacts = runStatus.Results, runStatus.Artifacts, nil, nil
 	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusStoppedAttempt: stopped.String()})
-	return pl.awaitReport(runStatus, &stopped)
+	p := pl.awaitReport(runStatus, &stopped)
+	// A kubelet that waits for a volume sees the stop only after two minutes, but a deletion at once. It reports the pod's end in both cases.
+	if strings.HasPrefix(pl.Events.WarningFor(pl.Pod.UID), "FailedMount: ") && !status.PodStarted(pl.Pod) && status.NeedsStop(pl.Pod) {
+		p.Actions[len(p.Actions)-1] = DeleteIfUnchanged(pl.Pod)
+	}
+	return p
 }
 
 func (pl *Planner) awaitReport(runStatus crds.TaskRunStatus, stopped *StoppedAttempt) Plan {
-	message := fmt.Sprintf("node %q has yet to report how the stopped pod ended: %s", pl.Pod.Spec.NodeName, stopped.Message)
+	failure, _, _ := strings.Cut(stopped.Message, "\n")
+	message := fmt.Sprintf("node %q has yet to report how the stopped pod ended: %s", pl.Pod.Spec.NodeName, failure)
 	if status.HasContainer(pl.Pod, layout.PushContainer) {
 		message = "saving the workspace files of the stopped attempt: " + stopped.Message
 	}
@@ -123,7 +132,8 @@ func (pl *Planner) restsOnTimer(reason crds.TaskRunReason) bool {
 func (pl *Planner) endStoppedAttempt() Plan {
 	stopped := StoppedAttemptOf(pl.Run)
 	if !pl.OwnsPod() {
-		stopped.Cause.Evicted = stopped.Cause.Evicted || stopped.Reason == crds.TaskRunReasonTimedOut
+		removed := pl.DeletedPod == nil || !status.NeverStarted(pl.DeletedPod) // otherwise the controller may have deleted it
+		stopped.Cause.Evicted = stopped.Cause.Evicted || stopped.Reason == crds.TaskRunReasonTimedOut && removed
 		return pl.failStoppedAttempt(pl.Run.Status, stopped)
 	}
 	if !status.EndIsReported(pl.Pod) || stopped.Signalled && !status.HasFinalPhase(pl.Pod) {
@@ -136,7 +146,7 @@ func (pl *Planner) endStoppedAttempt() Plan {
 		}
 		return pl.ReportCompleted(pl.StatusForPod())
 	}
-	before, runStatus := status.BeforeStop(pl.Pod), pl.Run.Status
+	before, runStatus := status.BeforeStop(pl.Pod), pl.StatusForPod()
 	if pl.restsOnTimer(stopped.Reason) && pl.completedInTime(before) {
 		pl.Pod = before
 		return pl.ReportCompleted(pl.StatusForPod())
@@ -152,8 +162,8 @@ func (pl *Planner) endStoppedAttempt() Plan {
 // endWithoutReport waits as long as the report may come and can change anything. It then fails the attempt, and says what is unknown.
 func (pl *Planner) endWithoutReport(stopped *StoppedAttempt) Plan {
 	open := pl.restsOnTimer(stopped.Reason) || stopped.Signalled && !pl.isCancelledByUser()
-	savesFiles := status.HasContainer(pl.Pod, layout.PushContainer) && pl.NodeProblem() == ""
-	if (open || savesFiles) && pl.Clock.Now.Before(stopped.Until.Time) && !pl.clusterGaveUp() {
+	needed := (stopped.NeedsReport || status.HasContainer(pl.Pod, layout.PushContainer)) && pl.NodeProblem() == ""
+	if (open || needed) && pl.Clock.Now.Before(stopped.Until.Time) && !pl.clusterGaveUp() {
 		return pl.awaitReport(pl.Run.Status, stopped)
 	}
 	if !pl.PodFromServer {

@@ -68,6 +68,9 @@ func (pl *Planner) failLostPod() Plan {
 	message := fmt.Sprintf("pod %q is missing, and nothing shows whether its steps ran; only retries repeat such steps", layout.PodName(pl.Run))
 	if status.StepsStarted(runStatus.Steps) || pl.DeletedPod != nil && status.PodStarted(pl.DeletedPod) {
 		runStatus.PodName = layout.PodName(pl.Run)
+		message = fmt.Sprintf("pod %q was deleted, and nothing shows whether its steps completed", runStatus.PodName)
+	}
+	if pl.DeletedPod != nil && status.PodStarted(pl.DeletedPod) {
 		message = fmt.Sprintf("pod %q was deleted before its steps completed", runStatus.PodName)
 	}
 	return pl.CompleteAttempt(runStatus, status.Failed(crds.TaskRunReasonPodDeleted, message), nil)
