@@ -233,12 +233,9 @@ func Mutations() []Mutation {
 `,
 		},
 		{
-			Name: "trusting-restart", Description: "the controller trusts a stale cache that shows a run without a pod as not started", CaughtBy: "I3",
-			Dir: "internal/engine/taskrun", Plans: staleRestarts("pod deleted after its first step", "taskruns", 6),
-			Old: `	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil:
-`,
-			New: `	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil && !mutated("trusting-restart"):
-`,
+			Name: "submission-unwritten", Description: "a pod is created although the status does not mark it as submitted", CaughtBy: "I3",
+			Dir: "internal/engine/taskrun/planner", Plans: workloadOnly(simulation.LateReports),
+			Old: `	if !try {`, New: `	if !try && !mutated("submission-unwritten") {`,
 		},
 		{
 			Name: "secret-logged", Description: "the controller logs a run's params", CaughtBy: "I12",

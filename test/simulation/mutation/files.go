@@ -42,8 +42,15 @@ runStatus, saved = pushed, failed == nil`,
 		},
 		{
 			Name: "stop-saves-nothing", Description: "a timeout loses files that the pod could have pushed", CaughtBy: "I16",
-			Dir: "internal/engine/features/registryworkspaces", Plans: lostFiles,
-			Old: `if !maySaveFiles(pl.Pod) ||`, New: `if mutated("stop-saves-nothing") || !maySaveFiles(pl.Pod) ||`,
+			Dir: "internal/engine/taskrun/planner", Plans: lostFiles,
+			Old: `ok {
+		return p
+	}
+	if pl.restsOnTimer(reason) {`,
+			New: `ok && !mutated("stop-saves-nothing") {
+		return p
+	}
+	if pl.restsOnTimer(reason) && !mutated("stop-saves-nothing") {`,
 		},
 	}
 }
