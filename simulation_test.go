@@ -366,6 +366,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	const fewSeedsOfFeatures = 3 // each takes several times as long as any other plan
 	features, clean := 0, map[string]*simulation.Result{}
 	for _, text := range []string{
+		// A pull request's own YAML calls a shared PVC an upload. A rerun must not reuse the clone there.
+		`seed=71002 workload="trust" chaos=1`,
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
 		// An outage begins while a new leader works through 39 runs. Each run backs off separately, and invariant I11 must allow that.

@@ -50,7 +50,8 @@ status:
 	c = &rerunCluster{}
 	c.Server, c.kubeconfig = startCluster(t, apiserver.Config{PageCap: 1})
 	reconcileNewRuns(c.Server, "pipelineruns", "status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}")
-	c.put("persistentvolumeclaims/pvc", "{kind: PersistentVolumeClaim, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}")
+	c.put("persistentvolumeclaims/pvc", "{kind: PersistentVolumeClaim, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}",
+		"metadata: {ownerReferences: [{apiVersion: tekton.dev/v1, kind: PipelineRun, name: a, uid: a}]}")
 	c.put("pipelineruns/a", run, ranAt(2, "False"))
 	child := "metadata: {ownerReferences: [{kind: PipelineRun, name: a, uid: a, controller: true}]}"
 	c.put("taskruns/a-clone", usesPVC, child, ranAt(2, "True"))

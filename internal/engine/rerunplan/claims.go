@@ -33,8 +33,13 @@ type ownClaim struct {
 func (v *verifier) ownClaims() (claims []ownClaim) {
 	uploads := strings.Split(v.source.Annotations[crds.AnnotationLocalSource], ",")
 	for _, b := range v.source.Spec.Workspaces {
-		uploaded := b.PersistentVolumeClaim != nil && slices.Contains(uploads, b.Name)
-		if claim := v.Claims[b.Name]; claim != nil && (uploaded || b.VolumeClaimTemplate != nil) {
+		claim := v.Claims[b.Name]
+		if claim == nil {
+			continue
+		}
+		// Anyone can write the annotation, but only "millrace run" gives a named PVC to a run.
+		ownedByRun := slices.ContainsFunc(claim.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun })
+		if uploaded := b.PersistentVolumeClaim != nil && slices.Contains(uploads, b.Name) && ownedByRun; uploaded || b.VolumeClaimTemplate != nil {
 			claims = append(claims, ownClaim{claim, b.Name, uploaded})
 		}
 	}

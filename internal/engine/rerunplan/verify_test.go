@@ -210,6 +210,9 @@ func TestVerifyAllowsReuseOnlyIfAFullRunWouldFindTheSame(t *testing.T) {
 			[]string{isRerun, `source: {status: {annotations: {millrace.dev/reads: '{"Task/clone": "1"}'}}}`}},
 		{"a rerun of a rerun by an earlier release", `PipelineRun "src" reused tasks without recording what they had read`, []string{isRerun}},
 		{"an upload", "reuse with [] [ConfigMap/flags Logins/default Task/clone]", []string{upload}},
+		{"a shared PVC that the run calls an upload",
+			`other runs may have changed the files of task "clone" in the workspace "w"; use a workspace with a volumeClaimTemplate`,
+			[]string{upload, "claim: {metadata: {ownerReferences: null}}"}},
 		{"an upload that the failed task has changed", "refused: " + changedBy("test") + "; use millrace run to upload your files again", []string{
 			upload, reports("test", "pvc changed /code"),
 		}},

@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,7 +125,7 @@ func isOlder(a, b string) bool {
 // the pod may have done anything since that state.
 func (r *Reconciler) PodGone(pod *corev1.Pod, final bool) {
 	if key := runKeyOf(pod); key.Name != "" && layout.RunUID(pod) != "" && (final || status.IsComplete(pod)) {
-		r.store.updateActiveState(key, func(a *activeRun) { a.deletedPod = pod })
+		r.store.updateActiveState(key, func(a *activeRun) { a.runUID, a.deletedPod = cmp.Or(a.runUID, layout.RunUID(pod)), pod })
 	}
 }
 

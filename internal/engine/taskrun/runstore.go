@@ -1,6 +1,7 @@
 package taskrun
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -39,6 +40,7 @@ type runRecord struct {
 
 // activeRun holds the memory-only state of a TaskRun that has not completed.
 type activeRun struct {
+	runUID          types.UID // a late event of an earlier run with this name must not free the state
 	backoff         createBackoff
 	uncachedAttempt attemptID // the attempt whose pod exists, but lacks a label that the pod cache selects
 	secrets         cachedSecrets
@@ -147,7 +149,7 @@ func (m *runStore) syncObservation(key types.NamespacedName, p *Pass) {
 		m.freeActiveState(key)
 	default:
 		m.updateActiveState(key, func(a *activeRun) {
-			a.uncachedAttempt = attemptID{}
+			a.runUID, a.uncachedAttempt = p.Run.UID, attemptID{}
 			if p.Pod != nil {
 				a.backoff, a.secrets = createBackoff{}, cachedSecrets{}
 				if p.PodUncached {
@@ -213,7 +215,12 @@ func (m *runStore) finishedAtVersion(key types.NamespacedName, resourceVersion s
 // Forget frees the in-memory state of a completed or deleted run. A reconcile of it that is in progress then starts no pod.
 func (r *Reconciler) Forget(key types.NamespacedName, uid types.UID) {
 	r.inFlight.Invalidate(key, uid)
-	r.store.freeActiveState(key)
+	m := &r.store
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if record := m.records[key]; record.active != nil && cmp.Or(record.active.runUID, uid) == uid {
+		m.putLocked(key, runRecord{finished: record.finished, deletion: record.deletion})
+	}
 }
 
 // StepDown drops all that the reconciler remembers, except what the watch events of a standby would also have shown.

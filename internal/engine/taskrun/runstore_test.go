@@ -71,6 +71,9 @@ func TestNextSubmissionIsLaterThanTheDeletedPod(t *testing.T) {
 // A standby replica handles watch events but does not reconcile, so only the run's completion frees its record.
 func TestDeletedPodIsForgottenWhenItsRunCompletes(t *testing.T) {
 	r, p := observedAfter("10", true, func(*corev1.Pod) {})
+	if r.Forget(p.Key, "an earlier run with this name"); len(r.store.records) != 1 {
+		t.Error("the deletion of an earlier run has freed the record")
+	}
 	if r.Forget(p.Key, p.Run.UID); len(r.store.records) != 0 {
 		t.Errorf("a run that has ended is remembered: %v", r.store.records)
 	}
