@@ -34,9 +34,12 @@ func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	push("other", "topic")
 	push("second", "main")
 	s.completes("pipelinerun/first", "", "Cancelled")
+	for name, branch := range map[string]string{"other": "topic", "second": "main"} { // a completed run keeps its origin only for a retest
+		s.untilField("pipelinerun/"+name, `{.status.annotations.millrace\.dev/code-origin}`, `"kind":"branch","name":"`+branch+`"`)
+	}
 	s.must("delete", "quota", "no-pods")
-	for name, branch := range map[string]string{"other": "topic", "second": "main"} {
-		s.completes("pipelinerun/"+name, `{.status.annotations.millrace\.dev/code-origin}`, "Succeeded", `"kind":"branch","name":"`+branch+`"`)
+	for _, name := range []string{"other", "second"} {
+		s.completes("pipelinerun/"+name, "", "Succeeded")
 		s.expectOutput(s.must("logs", name+"-test-pod", "-c", "step-test"), "Testing "+commit(name)+" of https://git.example.com/app.git")
 		for _, run := range []string{"pipelinerun/" + name, "taskrun/" + name + "-test"} {
 			s.wantField(run, `.status.annotations.millrace\.dev/warnings`, "")

@@ -79,19 +79,21 @@ func TestRunCommand(t *testing.T) {
 
 func (s space) embeddedBehavesLikeReferenced(cli string) {
 	const definitions = "local/definitions.yaml"
+	const warning = definitions + ":23:17: warning: spec.params[1].default: $(params.version) gives that param's default here, " +
+		"even if a run passes another value: remove this default, or use $(params.version) in the steps [param-default]"
 	const logs = `[only : print] params: task v-task a=1 task
 [only : print] action: ["action 4 release 1,0 x,y z"]
 [only : print] workspaces: true false [] source
 [only : print] names: report ci report release
 `
-	s.expectOutput(s.expectExit(s.runCommand(cli, "", "-f", definitions), 2), `
+	s.expectOutput(s.expectExit(s.runCommand(cli, "", "-f", definitions), 2), warning+`
 millrace: Pipeline "release" requires the param "version"; pass -p version=VALUE
 Pipeline "release" requires the param "words"; pass -p words=VALUE
 Pipeline "release" requires the workspace "cache"; pass -w cache=SOURCE, where SOURCE is ./DIR to upload a directory, `+
 		`new-pvc:SIZE, pvc:NAME, emptyDir (not shared between tasks), configMap:NAME or secret:NAME`)
 
 	cmd := s.runCommand(cli, "", "-f", definitions, "-p", "version=1,0", "-p", `words=["x,y","z"]`, "-p", "repo.url=a=1", "-w", "cache=new-pvc:1Mi")
-	s.expectOutput(s.expectExit(cmd, 0), "Created PipelineRun NS/release-xxxxx\n"+logs+`
+	s.expectOutput(s.expectExit(cmd, 0), warning+"\nCreated PipelineRun NS/release-xxxxx\n"+logs+`
 PipelineRun NS/release-xxxxx ✓ succeeded after Ns
 started DATE
 Tasks Completed: 1 (Failed: 0, Cancelled 0), Skipped: 0

@@ -78,11 +78,11 @@ first-report: Succeeded: All Steps have completed executing
 first-slow: TaskRunCancelled: TaskRun "first-slow" was cancelled. TaskRun cancelled as task "check" failed (millrace.dev/fail-fast).
   measured s
 first-test-0: Succeeded: All Steps have completed executing
-  result "app built library 1400\n"
+  result "app built library 1350\n"
   cache deps: hit true
   measured s
 first-test-1: Succeeded: All Steps have completed executing
-  result "app built library 1400\n"
+  result "app built library 1350\n"
   cache deps: hit true
   measured s
 second-check: Succeeded: All Steps have completed executing

@@ -130,8 +130,11 @@ func TestDashboardRerunAndTknCancelWorkInConcurrencyGroups(t *testing.T) {
 
 	s.copyAsDashboard("taskrun/task", "task-copy")
 	s.wantField("taskrun/task-copy", ".spec.statusMessage", "")
-	s.untilMessage("pipelinerun/pipeline", `Superseded by "task-copy"`)
+	s.untilMessage("taskrun/task-copy", "does not cancel the run of another commit")
 	s.copyAsDashboard("pipelinerun/pipeline", "pipeline-copy")
+	s.untilMessage("pipelinerun/pipeline", `Superseded by "pipeline-copy"`)
+	s.untilReason("task-copy", "Running")
+	s.must("patch", "taskrun", "task-copy", "--type=json", "-p", `[{"op":"replace","path":"/spec/status","value":"TaskRunCancelled"}]`)
 	s.untilCreated("pipeline-copy-a")
 
 	s.create(runYAML("PipelineRun", "queued, annotations: {millrace.dev/concurrency-group: g}", pipeline))
