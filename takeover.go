@@ -9,7 +9,6 @@ import (
 	"millrace/internal/controller/adopt"
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/manager"
-	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/runs"
 	"millrace/internal/engine/features/concurrency"
 	"millrace/reconcile"
@@ -44,7 +43,7 @@ func (a *app) addTakeoverWorkers() {
 	if a.Config.Mode == config.ModeFull {
 		return
 	}
-	trace, watch := metrics.Queue[types.NamespacedName](a.Metrics, "adoption")
+	trace, watch := a.Metrics.Queue("adoption")
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "adoption", Trace: trace})
 	watch(queue)
 

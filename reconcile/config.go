@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// DefaultWorkers is the default of [PoolConfig.Workers].
+const DefaultWorkers = 8
+
 // PoolConfig configures a Pool. The zero value is valid.
 type PoolConfig struct {
 	// Workers is the maximum number of concurrent reconciles. Default: 8, because a reconcile
@@ -42,7 +45,7 @@ type PoolConfig struct {
 
 func (c PoolConfig) withDefaults() PoolConfig {
 	if c.Workers <= 0 {
-		c.Workers = 8
+		c.Workers = DefaultWorkers
 	}
 	c.Timeout = cmp.Or(c.Timeout, 3*time.Minute)
 	c.DrainTimeout = cmp.Or(c.DrainTimeout, 25*time.Second)

@@ -15,7 +15,7 @@ var (
 	muxPattern   = regexp.MustCompile(`(?m)^\s*\w+\.Handle(?:Func)?\("([^"]*/[^"]*)",`)
 	pageFile     = regexp.MustCompile(`(?m)^\s*"(/[^"]*)":\s+staticFileHandler\(`)
 	webhookPath  = regexp.MustCompile(`(?m)^\s*([Pp]ath\w+)\s+= "(/[^"]*)"`)
-	routeFolders = []string{".", "internal/controller/manager", "internal/controller/inspect", "internal/controller/webhook"}
+	routeFolders = []string{".", "internal/controller/probes", "internal/controller/manager", "internal/controller/inspect", "internal/controller/webhook"}
 )
 
 func TestHTTPRoutesMatchGoldenList(t *testing.T) {

@@ -9,20 +9,22 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/klog/v2"
-
-	"millrace/internal/controller/config"
-	"millrace/internal/controller/shard"
 )
 
 // LeaseName names the leader Lease and labels the leader_election_master_status metric.
 const LeaseName = "millrace-controller"
+
+// Timing holds the durations of an election, which have the meanings of client-go's LeaderElectionConfig.
+type Timing struct{ LeaseDuration, RenewDeadline, RetryPeriod time.Duration }
 
 var errLeaseLost = errors.New("the Lease was lost to another replica or could not be renewed")
 
@@ -42,7 +44,7 @@ func Repeat(ctx context.Context, elect func(held context.Context, onLost context
 // Run acquires the Lease, calls work once and returns its error. It releases the Lease only after
 // work returns. If the Lease is lost, a successor may already be running: Run calls onLost, cancels
 // work and returns an error.
-func Run(ctx context.Context, cfg config.Config, lock resourcelock.Interface, work func(context.Context) error, onLost context.CancelCauseFunc) error {
+func Run(ctx context.Context, cfg Timing, lock resourcelock.Interface, work func(context.Context) error, onLost context.CancelCauseFunc) error {
 	// The elector ignores ctx's cancellation, so that it renews the Lease until work has returned.
 	electionCtx, resign := context.WithCancel(context.WithoutCancel(ctx))
 	defer resign()
@@ -113,14 +115,14 @@ func watchForLeaseLoss(electorDone, expired <-chan struct{}, stop func(error)) f
 	return func() { close(quit); <-done }
 }
 
-// NewLock returns this replica's lock on the leader Lease.
-func NewLock(cfg config.Config, leases coordination.LeasesGetter) (resourcelock.Interface, error) {
-	name, err := holderIdentity(cfg.PodName)
+// NewLock returns this replica's lock on a Lease. podName may be empty.
+func NewLock(lease types.NamespacedName, podName string, leases coordination.LeasesGetter) (resourcelock.Interface, error) {
+	name, err := holderIdentity(podName)
 	if err != nil {
 		return nil, err
 	}
 	return &resourcelock.LeaseLock{
-		LeaseMeta:  metav1.ObjectMeta{Namespace: cfg.Namespace, Name: LeaseName},
+		LeaseMeta:  metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name},
 		Client:     leases,
 		LockConfig: resourcelock.ResourceLockConfig{Identity: name},
 	}, nil
@@ -139,10 +141,10 @@ func holderIdentity(podName string) (string, error) {
 	return host + "_" + string(uuid.NewUUID()), nil
 }
 
-// AfterShards wraps work so that it starts only when no sharded replica owns any namespaces.
-func AfterShards(leader *shard.Leader, work func(context.Context) error) func(context.Context) error {
+// AfterShards wraps work so that it starts only when no sharded replica owns any namespaces. awaitUnclaimed blocks until then.
+func AfterShards(awaitUnclaimed, work func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
-		if err := leader.AwaitUnclaimed(ctx); err != nil {
+		if err := awaitUnclaimed(ctx); err != nil {
 			return fmt.Errorf("waiting for sharded replicas to stop: %w", err)
 		}
 		return work(ctx)

@@ -100,6 +100,10 @@ func defaultConfig(t *testing.T) config.Config {
 	return cfg
 }
 
+func timingOf(cfg config.Config) Timing {
+	return Timing{LeaseDuration: cfg.LeaseDuration, RenewDeadline: cfg.RenewDeadline, RetryPeriod: cfg.RetryPeriod}
+}
+
 func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lease{}
@@ -112,7 +116,7 @@ func TestLeaderReleasesItsLeaseOnlyAfterItsWorkersStop(t *testing.T) {
 			return nil
 		}
 		time.AfterFunc(time.Minute, stop)
-		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the lease was lost") }))
+		require.NoError(t, Run(ctx, timingOf(defaultConfig(t)), holder{l, "a"}, work, func(error) { t.Error("the lease was lost") }))
 		want := []string{"lease held by a", "work begins", "lease held by a", "work ends", "lease given back by a"}
 		if !slices.Equal(l.events, want) {
 			t.Errorf("%q\nwant %q", l.events, want)
@@ -140,7 +144,7 @@ func TestLeaderStopsItsWorkersIfLeaseIsNotRenewedByTheDeadline(t *testing.T) {
 					ended = time.Now()
 					return ctx.Err()
 				}
-				err := Run(t.Context(), cfg, holder{l, "a"}, work, func(error) { lost = time.Now() })
+				err := Run(t.Context(), timingOf(cfg), holder{l, "a"}, work, func(error) { lost = time.Now() })
 				if !errors.Is(err, errLeaseLost) {
 					t.Errorf("lead returned %v", err)
 				}
@@ -167,7 +171,7 @@ func TestLeaderThatFailsToRenewDoesNotReleaseTheLeaseWhileWorkersRun(t *testing.
 			l.note("work ends")
 			return ctx.Err()
 		}
-		if err := Run(t.Context(), defaultConfig(t), holder{l, "a"}, work, func(error) {}); !errors.Is(err, errLeaseLost) {
+		if err := Run(t.Context(), timingOf(defaultConfig(t)), holder{l, "a"}, work, func(error) {}); !errors.Is(err, errLeaseLost) {
 			t.Errorf("lead returned %v", err)
 		}
 		want := []string{"lease held by a", "work begins", "lease held by a", "work ends"}
@@ -190,7 +194,7 @@ func TestLeaseHeldByAnotherReplicaIsNotReleased(t *testing.T) {
 			return nil
 		}
 		time.AfterFunc(time.Minute+500*time.Millisecond, stop) // Stop halfway between two Lease renewals.
-		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) { t.Error("the Lease loss was detected before shutdown") }))
+		require.NoError(t, Run(ctx, timingOf(defaultConfig(t)), holder{l, "a"}, work, func(error) { t.Error("the Lease loss was detected before shutdown") }))
 		if l.record.HolderIdentity != "b" || slices.Contains(l.events, "lease given back by a") {
 			t.Errorf("b's Lease is now %q's: %q", l.record.HolderIdentity, l.events)
 		}
@@ -209,7 +213,7 @@ func TestLeaseSurvivesOneLostRenewal(t *testing.T) {
 			<-ctx.Done()
 			return nil
 		}
-		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(err error) { t.Error(err) }))
+		require.NoError(t, Run(ctx, timingOf(defaultConfig(t)), holder{l, "a"}, work, func(err error) { t.Error(err) }))
 	})
 }
 
@@ -225,7 +229,7 @@ func TestUnresponsiveServerDoesNotBlockShutdown(t *testing.T) {
 			ended = time.Now()
 			return nil
 		}
-		require.NoError(t, Run(ctx, defaultConfig(t), holder{l, "a"}, work, func(error) {}))
+		require.NoError(t, Run(ctx, timingOf(defaultConfig(t)), holder{l, "a"}, work, func(error) {}))
 		if late := time.Since(ended); late > releaseTimeout {
 			t.Errorf("gone %s after the work had ended", late)
 		}
@@ -250,7 +254,7 @@ func TestSuccessorWaitsForLeaseExpiry(t *testing.T) {
 			stop()
 			return nil
 		}
-		require.NoError(t, Run(ctx, cfg, holder{l, "b"}, work, func(error) {}))
+		require.NoError(t, Run(ctx, timingOf(cfg), holder{l, "b"}, work, func(error) {}))
 	})
 }
 
@@ -278,7 +282,7 @@ func TestStandbyStopsWithoutError(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		time.AfterFunc(time.Minute, stop)
 		work := func(context.Context) error { t.Error("worked without the lease"); return nil }
-		if err := Run(ctx, defaultConfig(t), holder{l, "b"}, work, func(error) {}); err != nil {
+		if err := Run(ctx, timingOf(defaultConfig(t)), holder{l, "b"}, work, func(error) {}); err != nil {
 			t.Error(err)
 		}
 		leave()

@@ -112,7 +112,7 @@ func (w *fakeCluster) joinToLead(name string, drain time.Duration) *replica {
 		LeaseMeta: metav1.ObjectMeta{Name: LeaseName}, Client: leaseGetter{&leaseClient{m: m}},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: name},
 	}
-	work := AfterShards(shard.NewLeader(leases, w.cfg.RetryPeriod/2), func(ctx context.Context) error { return m.work(ctx, shard.Range{}) })
+	work := AfterShards(shard.NewLeader(leases, w.cfg.RetryPeriod/2).AwaitUnclaimed, func(ctx context.Context) error { return m.work(ctx, shard.Range{}) })
 	m.start(ctx, lock, UnlessStopped(ctx, work))
 	return m
 }
@@ -129,7 +129,7 @@ func (m *replica) start(ctx context.Context, lock resourcelock.Interface, work f
 	cfg := m.cfg
 	go func() {
 		defer close(m.gone)
-		m.err = Run(ctx, cfg, lock, work, func(error) { m.markIdle() })
+		m.err = Run(ctx, timingOf(cfg), lock, work, func(error) { m.markIdle() })
 	}()
 }
 

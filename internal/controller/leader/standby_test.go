@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 
 	"millrace/test/simulation/apiserver"
@@ -32,10 +33,9 @@ func startServer(t *testing.T) *testserver.Server {
 func lead(t *testing.T, server *testserver.Server, name string, term time.Duration) (began time.Time) {
 	t.Helper()
 	cfg := defaultConfig(t)
-	cfg.PodName = name
-	lock, err := NewLock(cfg, coordination.NewForConfigOrDie(server.Config()))
+	lock, err := NewLock(types.NamespacedName{Namespace: cfg.Namespace, Name: LeaseName}, name, coordination.NewForConfigOrDie(server.Config()))
 	if err == nil {
-		err = Run(t.Context(), cfg, lock, func(context.Context) error {
+		err = Run(t.Context(), timingOf(cfg), lock, func(context.Context) error {
 			began = time.Now()
 			time.Sleep(term)
 			return nil

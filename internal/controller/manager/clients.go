@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	apiversion "k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/kubernetes/scheme"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
@@ -120,7 +121,7 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 		return nil, fmt.Errorf("create a client for coordination.k8s.io/v1: %w", err)
 	}
 	c.leases = leases
-	if c.leaderLock, err = leader.NewLock(cfg, leases); err != nil {
+	if c.leaderLock, err = leader.NewLock(types.NamespacedName{Namespace: cfg.Namespace, Name: leader.LeaseName}, cfg.PodName, leases); err != nil {
 		return nil, err
 	}
 	if cfg.RegistryMirror == "" { // the operator has chosen a mirror's scheme, and a mirror gets no pull secrets

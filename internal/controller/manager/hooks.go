@@ -5,7 +5,6 @@ import (
 
 	"millrace/handler"
 	"millrace/internal/controller/inspect"
-	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/tracing"
 	"millrace/internal/engine/pipelinerun"
@@ -43,7 +42,7 @@ func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
 
 // QueueTrace returns the hooks of the work queue.
 func (h *ControllerHooks) QueueTrace() workqueue.Trace[types.NamespacedName] {
-	trace, register := metrics.Queue[types.NamespacedName](h.scope.Metrics, h.name)
+	trace, register := h.scope.Metrics.Queue(h.name)
 	h.registerQueueMetrics = register
 	return h.tracing.Queue(h.debugHooks.Queue(trace))
 }

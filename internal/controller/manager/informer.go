@@ -12,6 +12,7 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/metrics"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/reconcile"
 	"millrace/reflector"
 	"millrace/transform"
@@ -76,7 +77,7 @@ type InformerHooks struct {
 
 	scope *Scope
 	name  string
-	chain metrics.Chain
+	chain stagemetrics.Chain
 }
 
 // InformerHooks returns the hooks for an informer. The name is usually a resource, such as "pods".
@@ -96,7 +97,7 @@ func (h InformerHooks) AddTo(source reflector.Config) reflector.Config {
 	return h.scope.process.addReflectorHooks(source, h.name, h.chain)
 }
 
-func (p *process) addReflectorHooks(source reflector.Config, name string, hooks metrics.Chain) reflector.Config {
+func (p *process) addReflectorHooks(source reflector.Config, name string, hooks stagemetrics.Chain) reflector.Config {
 	source.Pulse = p.clients.apiSuccessSignal
 	source.Rand = p.host.Random(name)
 	source.Trace = hooks.Source
@@ -104,20 +105,22 @@ func (p *process) addReflectorHooks(source reflector.Config, name string, hooks 
 }
 
 // informerHooks connects an informer to metrics, the debug page and tracing.
-func (p *process) informerHooks(registry *metrics.Registry, name string) metrics.Chain {
+func (p *process) informerHooks(registry *metrics.Registry, name string) stagemetrics.Chain {
 	hooks, debugHooks := registry.Chain(name), p.inspector.Resource(name)
 	watch := hooks.Watch
 	hooks.Source = p.tracer.Resource(name).Source(debugHooks.Source(hooks.Source))
-	hooks.Watch = func(source *reflector.Reflector, deltas *fifo.FIFO, store *indexer.Indexer) {
-		watch(source, deltas, store)
-		debugHooks.Attach(source, deltas, store)
+	hooks.Watch = func(parts ...stagemetrics.Stages) {
+		watch(parts...)
+		for _, part := range parts {
+			debugHooks.Attach(part.Reflector, part.FIFO, part.Indexer)
+		}
 	}
 	return hooks
 }
 
 // AddInformer adds an informer to [Scope.Informers], the metrics and the probes, and gives it a Packer. Its stages must be built with hooks.
 func (s *Scope) AddInformer(c *Informer, hooks InformerHooks) {
-	hooks.chain.Watch(c.Reflector, c.FIFO, c.Indexer)
+	hooks.chain.Watch(stagemetrics.Stages{Reflector: c.Reflector, FIFO: c.FIFO, Indexer: c.Indexer})
 	c.leading = s.Leading
 	if s.Config.Shards == 0 {
 		c.beforeHandlers = s.process.host.Handling
@@ -147,12 +150,12 @@ func freeOSMemoryAfterCompression() func(indexer.Sweep) {
 
 // newOwnInformer builds an informer for objects that the manager itself reads, such as a settings ConfigMap.
 // It belongs to no scope, so it has no shard filter, leader handlers or Packer.
-func (p *process) newOwnInformer(client rest.Interface, resource string, source reflector.Config, strip transform.Func, hooks metrics.Chain) *Informer {
+func (p *process) newOwnInformer(client rest.Interface, resource string, source reflector.Config, strip transform.Func, hooks stagemetrics.Chain) *Informer {
 	c := &Informer{Indexer: indexer.New(resource)}
 	c.FIFO = fifo.New(c.Indexer, fifo.Config{Transform: strip, Trace: hooks.FIFO})
 	source.Room = c.FIFO.Room
 	c.Reflector = reflector.New(client, resource, c.FIFO, p.addReflectorHooks(source, resource, hooks))
-	hooks.Watch(c.Reflector, c.FIFO, c.Indexer)
+	hooks.Watch(stagemetrics.Stages{Reflector: c.Reflector, FIFO: c.FIFO, Indexer: c.Indexer})
 	if p.host.OwnInformer != nil {
 		p.host.OwnInformer(c)
 	}

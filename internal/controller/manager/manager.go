@@ -26,6 +26,7 @@ import (
 	"millrace/internal/controller/inspect"
 	"millrace/internal/controller/leader"
 	"millrace/internal/controller/metrics"
+	"millrace/internal/controller/probes"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/shard"
 	"millrace/internal/controller/tracing"
@@ -71,7 +72,7 @@ type process struct {
 	tracer     *tracing.Tracer // nil if tracing is off
 
 	metricsListener   net.Listener // serves /metrics, /healthz and /readyz
-	currentProbes     atomic.Pointer[healthProbes]
+	currentProbes     atomic.Pointer[probes.Checks]
 	settingsInformers []settingsInformer
 	webhook           webhookServer
 
@@ -135,7 +136,7 @@ func (p *process) run(ctx context.Context, mode runMode) error {
 	start := newStartupRunner(p.clients.startupSteps(p.cfg))
 	p.currentProbes.Store(start.probes(ctx))
 	group.Go(func() error {
-		return serveMetricsAndProbes(cacheCtx, p.metricsListener, p.registry.Handler(), p.currentProbes.Load)
+		return probes.Serve(cacheCtx, p.metricsListener, p.registry.Handler(), p.currentProbes.Load)
 	})
 	group.Go(func() error { return serveDebug(cacheCtx, p.cfg, p.restConfig, p.host, p.inspector.Handler()) })
 	group.Go(func() error {
@@ -196,7 +197,8 @@ func (p *process) unshardedMode() runMode {
 				if !p.cfg.LeaderElect {
 					return leader.UnlessStopped(ctx, lead)(ctx)
 				}
-				return leader.Run(ctx, p.cfg, p.clients.leaderLock, leader.UnlessStopped(ctx, leader.AfterShards(p.unshardedLeader, lead)), onLost)
+				work := leader.UnlessStopped(ctx, leader.AfterShards(p.unshardedLeader.AwaitUnclaimed, lead))
+				return leader.Run(ctx, p.electionTiming(), p.clients.leaderLock, work, onLost)
 			})
 		}
 	}
@@ -242,10 +244,14 @@ func (p *process) ownedNamespaceFraction() float64 {
 	return s.namespaceRange.Fraction()
 }
 
-func (p *process) probes(ctx context.Context) *healthProbes {
-	return &healthProbes{
-		checkReady: func() error { return p.checkReady(ctx) },
-		checkLive: func() error {
+func (p *process) electionTiming() leader.Timing {
+	return leader.Timing{LeaseDuration: p.cfg.LeaseDuration, RenewDeadline: p.cfg.RenewDeadline, RetryPeriod: p.cfg.RetryPeriod}
+}
+
+func (p *process) probes(ctx context.Context) *probes.Checks {
+	return &probes.Checks{
+		Ready: func() error { return p.checkReady(ctx) },
+		Live: func() error {
 			informers, pools := p.informersAndPools()
 			return livenessCheck(informers, pools...)()
 		},

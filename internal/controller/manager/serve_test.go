@@ -16,6 +16,7 @@ import (
 
 	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/internal/controller/probes"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/shard"
 	"millrace/reconcile"
@@ -75,7 +76,7 @@ func TestRebalanceKeepsReplicaReady(t *testing.T) {
 	p := &process{clients: &Clients{Settings: settings.New(settings.Trace{})}}
 	p.shardMember.Store(shard.NewMember(nil, shard.MemberConfig{}))
 	p.electionStart.Store(&time.Time{})
-	ready := p.probes(ctx).checkReady
+	ready := p.probes(ctx).Ready
 	wantProbe(t, "on a standby replica", ready, "")
 	first := newUnsyncedScope()
 	p.currentScope.Store(first)
@@ -100,7 +101,7 @@ func TestNewReplicaIsNotReadyWhileWaitingForAShardAssignment(t *testing.T) {
 		p := &process{clients: &Clients{Settings: settings.New(settings.Trace{})}}
 		p.shardMember.Store(shard.NewMember(nil, shard.MemberConfig{}))
 		p.cfg.LeaseDuration = 15 * time.Second
-		ready := p.probes(t.Context()).checkReady
+		ready := p.probes(t.Context()).Ready
 		if err := ready(); !errors.Is(err, errNoShardAssignment) {
 			t.Errorf("before the election starts, the readiness check returned %v, want errNoShardAssignment", err)
 		}
@@ -129,8 +130,8 @@ func TestMetricsAndProbeServerRunsUntilCancelled(t *testing.T) {
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "up 1\n") })
 	ended := make(chan error, 1)
 	go func() {
-		probe := &healthProbes{checkReady: func() error { return errors.New("waiting for pods") }, checkLive: func() error { return nil }}
-		ended <- serveMetricsAndProbes(ctx, listener, metrics, func() *healthProbes { return probe })
+		probe := &probes.Checks{Ready: func() error { return errors.New("waiting for pods") }, Live: func() error { return nil }}
+		ended <- probes.Serve(ctx, listener, metrics, func() *probes.Checks { return probe })
 	}()
 	for path, want := range map[string]string{
 		"/healthz": "200 ok\n", "/readyz": "503 waiting for pods\n", "/metrics": "200 up 1\n", "/": "404 404 page not found\n",
@@ -157,8 +158,8 @@ func TestHealthzFailsWhenIndexerStalls(t *testing.T) {
 		time.Sleep(time.Hour)
 		wantProbe(t, "with an idle indexer", live, "")
 		pods.FIFO.Bookmark("7") // The indexer is not running, so this event stays queued.
-		time.Sleep(indexerStallTimeout)
-		wantProbe(t, "after "+indexerStallTimeout.String(), live, "")
+		time.Sleep(5 * time.Minute)
+		wantProbe(t, "after five minutes", live, "")
 		time.Sleep(time.Second)
 		wantProbe(t, "a second later", live, "the pods indexer is stalled: an event has waited 5m1s")
 	})

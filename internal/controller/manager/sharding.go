@@ -32,7 +32,7 @@ func (p *process) shardedMode() runMode {
 			err := leader.Repeat(ctx, func(held context.Context, onLost context.CancelCauseFunc) error {
 				lock := watchedLock{newMember(), scopes.dropIdle}
 				runRange := func(ctx context.Context, r shard.Range) error { return scopes.run(ctx, held, r) }
-				return leader.Run(ctx, p.cfg, lock, func(ctx context.Context) error { return p.shardMember.Load().Run(ctx, runRange) }, onLost)
+				return leader.Run(ctx, p.electionTiming(), lock, func(ctx context.Context) error { return p.shardMember.Load().Run(ctx, runRange) }, onLost)
 			})
 			return errors.Join(err, scopes.dropIdle())
 		}

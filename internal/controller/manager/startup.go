@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
+
+	"millrace/internal/controller/probes"
 )
 
 // A startupStep is an API read that must succeed before the informers can be built.
@@ -36,10 +38,10 @@ func newStartupRunner(steps []startupStep) *startupRunner {
 var errStartingInformers = errors.New("starting informers")
 
 // probes returns the health checks for use during startup. They report live but not ready.
-func (s *startupRunner) probes(ctx context.Context) *healthProbes {
-	return &healthProbes{
-		checkReady: func() error { return errors.Join(readinessCheck(ctx)(), s.notReadyReason()) },
-		checkLive:  func() error { return nil },
+func (s *startupRunner) probes(ctx context.Context) *probes.Checks {
+	return &probes.Checks{
+		Ready: func() error { return errors.Join(readinessCheck(ctx)(), s.notReadyReason()) },
+		Live:  func() error { return nil },
 	}
 }
 

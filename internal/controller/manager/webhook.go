@@ -25,7 +25,6 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/controller/config"
 	"millrace/internal/controller/leader"
-	"millrace/internal/controller/metrics"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/webhook"
 	"millrace/internal/controller/webhook/certificate"
@@ -72,7 +71,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	if cfg.WebhookBind == "" {
 		return webhookServer{}, nil
 	}
-	trace, watch := metrics.Queue[types.NamespacedName](registry, "certificate")
+	trace, watch := registry.Queue("certificate")
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "certificate", Trace: trace})
 	watch(queue)
 	h.certificateQueue = queue

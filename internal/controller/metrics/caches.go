@@ -4,17 +4,18 @@ import (
 	"encoding/json"
 
 	"millrace/internal/base/cachespec"
+	"millrace/internal/controller/stagemetrics"
 )
 
 // BuildCaches registers the counters of build caches. The returned function counts a TaskRun's crds.StatusCaches.
 func (r *Registry) BuildCaches() func(reports string) {
-	uses := r.newCounterVec("build_cache_uses_total", "Build caches of completed TaskRuns, by result: hit, miss or warning.", nil, "result")
-	bytes := r.newCounterVec("build_cache_bytes_total", "Compressed bytes that were moved for build caches, by result.", nil, "result")
-	seconds := r.newCounterVec("build_cache_seconds_total", "Time spent restoring and saving build caches, by result.", nil, "result")
+	uses := r.NewCounterVec("build_cache_uses_total", "Build caches of completed TaskRuns, by result: hit, miss or warning.", nil, "result")
+	bytes := r.NewCounterVec("build_cache_bytes_total", "Compressed bytes that were moved for build caches, by result.", nil, "result")
+	seconds := r.NewCounterVec("build_cache_seconds_total", "Time spent restoring and saving build caches, by result.", nil, "result")
 	for _, result := range []string{"hit", "miss", "warning"} {
-		initSeriesAtZero(uses, result)
-		initSeriesAtZero(bytes, result)
-		initSeriesAtZero(seconds, result)
+		stagemetrics.InitSeriesAtZero(uses, result)
+		stagemetrics.InitSeriesAtZero(bytes, result)
+		stagemetrics.InitSeriesAtZero(seconds, result)
 	}
 	return func(text string) {
 		var reports []cachespec.Report

@@ -20,6 +20,7 @@ import (
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/internal/controller/metrics"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/internal/engine/features"
 	"millrace/internal/engine/taskrun"
 	"millrace/reconcile"
@@ -57,9 +58,10 @@ func TestMetricsLeakNoSecrets(t *testing.T) {
 		seen := registry.Chain(crds.ResourceTaskRuns)
 		runs, pods := indexer.New(crds.ResourceTaskRuns), indexer.New("pods")
 		runFIFO := fifo.New(runs, fifo.Config{Trace: seen.FIFO})
-		seen.Watch(reflector.New(nil, crds.ResourceTaskRuns, runFIFO, reflector.Config{Trace: seen.Source}), runFIFO, runs)
+		source := reflector.New(nil, crds.ResourceTaskRuns, runFIFO, reflector.Config{Trace: seen.Source})
+		seen.Watch(stagemetrics.Stages{Reflector: source, FIFO: runFIFO, Indexer: runs})
 		seen.Source.Failed(reflector.Failure{Err: errors.New(canary)})
-		queueTrace, watchQueue := metrics.Queue[types.NamespacedName](registry, "taskrun")
+		queueTrace, watchQueue := registry.Queue("taskrun")
 		queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Trace: queueTrace})
 		watchQueue(queue)
 		server := &leakyServer{}

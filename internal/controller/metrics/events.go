@@ -4,11 +4,11 @@ import "github.com/prometheus/client_golang/prometheus"
 
 // Events returns a function that counts a Kubernetes Event as sent, or as dropped for a reason.
 func (r *Registry) Events() func(priority, result string) {
-	sent := r.factory.NewCounterVec(prometheus.CounterOpts{
+	sent := r.Factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "kubernetes_events_sent_total",
 		Help: "Kubernetes Events written, by priority: final (warnings and Succeeded) or progress.",
 	}, []string{"priority"})
-	dropped := r.factory.NewCounterVec(prometheus.CounterOpts{
+	dropped := r.Factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "kubernetes_events_dropped_total",
 		Help: "Kubernetes Events dropped, by reason: queue_full, rate_limited or error.",
 	}, []string{"priority", "reason"})

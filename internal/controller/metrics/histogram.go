@@ -91,7 +91,7 @@ type histogramSeries struct {
 }
 
 func (r *Registry) registerHistogram(f *runHistogram) *runHistogram {
-	r.registry.MustRegister(dynamicCollector(f.collect))
+	r.Prometheus.MustRegister(dynamicCollector(f.collect))
 	return f
 }
 

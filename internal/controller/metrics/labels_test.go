@@ -44,7 +44,7 @@ func withObjectNames(t reflect.Type, field string) reflect.Value {
 // An object name in a metric label would cause unbounded cardinality.
 func TestMetricLabelsDoNotContainObjectNames(t *testing.T) {
 	r := New()
-	queue, _ := Queue[types.NamespacedName](r, "taskrun")
+	queue, _ := r.Queue("taskrun")
 	informer := r.Chain("pods")
 	for _, hooks := range []any{queue, informer.Source, informer.FIFO, r.Pool("taskrun", 1),
 		r.TaskRuns(CachedRuns(t, nil)), r.PipelineRuns(CachedRuns(t, nil))} {

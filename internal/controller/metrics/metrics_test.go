@@ -19,6 +19,7 @@ import (
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/internal/controller/shard"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/internal/controller/tracing"
 	"millrace/internal/controller/webhook"
 	"millrace/internal/engine/pipelinerun"
@@ -38,7 +39,7 @@ func wired(t *testing.T) *Registry {
 	r := New()
 	key := types.NamespacedName{Namespace: "ci", Name: "build"}
 
-	trace, watchQueue := Queue[types.NamespacedName](r, "taskrun")
+	trace, watchQueue := r.Queue("taskrun")
 	queue := workqueue.New(workqueue.Config[types.NamespacedName]{Name: "taskrun", Trace: trace})
 	watchQueue(queue)
 	queue.Add(key, workqueue.Cause{Source: "pods", Event: "update"})
@@ -46,7 +47,7 @@ func wired(t *testing.T) *Registry {
 	seen := r.Chain("pods")
 	pods := indexer.New("pods")
 	podFIFO := fifo.New(pods, fifo.Config{Trace: seen.FIFO})
-	seen.Watch(watched(t), podFIFO, pods)
+	seen.Watch(stagemetrics.Stages{Reflector: watched(t), FIFO: podFIFO, Indexer: pods})
 	seen.Source.Event("ADDED")
 	seen.Source.Listed(reflector.List{Cause: reflector.CauseStart})
 	seen.Source.Failed(reflector.Failure{In: reflector.Watching, Err: errors.New("refused")})
@@ -180,25 +181,13 @@ func TestMetricsReportTheRecordedValues(t *testing.T) {
 }
 
 func TestMetricsPassPromlint(t *testing.T) {
-	problems, err := testutil.GatherAndLint(wired(t).registry)
+	problems, err := testutil.GatherAndLint(wired(t).Prometheus)
 	require.NoError(t, err)
 	for _, p := range problems {
 		// These two names violate Prometheus conventions, but must match Tekton's.
 		if p.Metric != tektonMetricPrefix+"taskruns_pod_latency_milliseconds" &&
 			p.Metric != tektonMetricPrefix+"running_taskruns_waiting_on_task_resolution_count" {
 			t.Errorf("the linter reports for %s: %s", p.Metric, p.Text)
-		}
-	}
-}
-
-func TestResourceVersionMetricKeepsTheLast15DigitsToFitAFloat64(t *testing.T) {
-	for version, want := range map[string]float64{"": -1, "7": 7, "123456789012345678": 456789012345678, "x": -1} {
-		got, ok := versionAsFloat(version)
-		if !ok {
-			got = -1
-		}
-		if got != want {
-			t.Errorf("digits(%q) = %v, want %v", version, got, want)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/controller/settings"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/internal/engine/pipelinerun"
 )
 
@@ -18,11 +19,11 @@ func (r *Registry) PipelineRuns(in Runs) pipelinerun.Trace {
 		buckets: runDurationBuckets(), currentSettings: in.Settings,
 		exportAsGauge: func(cfg settings.Metrics) bool { return cfg.PipelineRunDuration == "lastvalue" },
 	})
-	completed := r.newCounterVec(tektonMetricPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
-	initSeriesAtZero(completed, "success", "failed", "cancelled")
+	completed := r.NewCounterVec(tektonMetricPrefix+"pipelinerun_total", "PipelineRuns that have completed.", nil, "status")
+	stagemetrics.InitSeriesAtZero(completed, "success", "failed", "cancelled")
 	noop := r.noopReconcileCounter("pipelinerun")
 	r.registerQuotaWaits(crds.ResourcePipelineRuns, in)
-	r.registry.MustRegister(dynamicCollector(in.collectRunningPipelineRuns))
+	r.Prometheus.MustRegister(dynamicCollector(in.collectRunningPipelineRuns))
 	return pipelinerun.Trace{
 		Done: func(d pipelinerun.Done) {
 			run := in.readLabelFields(d.Key)

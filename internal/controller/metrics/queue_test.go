@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/test/util/require"
 	"millrace/workqueue"
 )
@@ -14,24 +16,25 @@ import (
 // Each queue state has its own gauge. workqueue_depth, which dashboards use, is the sum of the ready and dirty keys.
 func TestQueueKeysAreCountedByState(t *testing.T) {
 	r := New()
-	trace, watch := Queue[string](r, "q")
-	q := workqueue.New(workqueue.Config[string]{Trace: trace, Limiter: workqueue.Exponential(time.Hour, time.Hour)})
+	trace, watch := r.Queue("q")
+	q := workqueue.New(workqueue.Config[types.NamespacedName]{Trace: trace, Limiter: workqueue.Exponential(time.Hour, time.Hour)})
 	watch(q)
+	key := func(name string) types.NamespacedName { return types.NamespacedName{Name: name} }
 	why := workqueue.Cause{Source: "test", Event: "update"}
 	for _, k := range []string{"dirty", "processing"} {
-		q.Add(k, why)
+		q.Add(key(k), why)
 		_, _, err := q.Get(context.Background())
 		require.NoError(t, err)
 	}
-	q.Add("dirty", why)
+	q.Add(key("dirty"), why)
 	for _, k := range []string{"ready", "ready too", "ready, the third"} {
-		q.Add(k, why)
+		q.Add(key(k), why)
 	}
 	for _, k := range []string{"one", "two", "three", "four"} {
-		q.AddAfter(k, time.Hour, why)
+		q.AddAfter(key(k), time.Hour, why)
 	}
-	q.AddRateLimited("fails", why)
-	q.AddRateLimited("fails as well", why)
+	q.AddRateLimited(key("fails"), why)
+	q.AddRateLimited(key("fails as well"), why)
 	var got []string
 	for _, line := range scrape(t, r) {
 		if strings.HasPrefix(line, "workqueue_keys") || strings.HasPrefix(line, "workqueue_depth") {

@@ -14,7 +14,7 @@ import (
 const exceededQuota = "exceeded quota"
 
 func (r *Registry) registerQuotaWaits(resource string, in Runs) {
-	r.factory.NewGaugeFunc(prometheus.GaugeOpts{
+	r.Factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "quota_waiting_runs", Help: "Runs that wait because a ResourceQuota rejects their pod, PVC, child run or other object.",
 		ConstLabels: prometheus.Labels{"resource": resource},
 	}, func() (count float64) {

@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/internal/runwarning"
 	"millrace/wire"
 )
@@ -99,12 +100,12 @@ func runDurationBuckets() []float64 {
 }
 
 func (r *Registry) countWarnings(controller string) func(runwarning.Reason) {
-	warnings := r.newCounterVec("run_warnings_total", "Warnings on runs about something that had no effect, by reason.",
+	warnings := r.NewCounterVec("run_warnings_total", "Warnings on runs about something that had no effect, by reason.",
 		prometheus.Labels{"controller": controller}, "reason")
-	initSeriesAtZero(warnings, runwarning.Reasons()...)
+	stagemetrics.InitSeriesAtZero(warnings, runwarning.Reasons()...)
 	return func(reason runwarning.Reason) { warnings.WithLabelValues(string(reason)).Inc() }
 }
 
 func (r *Registry) noopReconcileCounter(controller string) prometheus.Counter {
-	return r.newCounter("reconcile_noop_total", "Reconciles that found nothing to do.", prometheus.Labels{"controller": controller})
+	return r.NewCounter("reconcile_noop_total", "Reconciles that found nothing to do.", prometheus.Labels{"controller": controller})
 }

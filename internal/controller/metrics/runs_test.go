@@ -186,7 +186,7 @@ func BenchmarkScrape(b *testing.B) {
 			}
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, err := r.registry.Gather(); err != nil {
+				if _, err := r.Prometheus.Gather(); err != nil {
 					b.Fatal(err)
 				}
 			}

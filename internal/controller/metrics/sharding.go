@@ -9,12 +9,12 @@ import (
 // Sharding returns the hooks of a sharded replica.
 func (r *Registry) Sharding() shard.Trace {
 	gauge := func(name, help string) prometheus.Gauge {
-		return r.factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
+		return r.Factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
 	}
 	members := gauge("sharding_members", "Replicas that hold a shard Lease, as observed by this replica.")
 	version := gauge("sharding_division_version", "Times the namespaces were rebalanced between shards.")
 	ratio := gauge("sharding_share_ratio", "This replica's fraction of all namespace hashes. The sum over all replicas is 1, except during rebalancing.")
-	assignments := r.factory.NewCounter(prometheus.CounterOpts{
+	assignments := r.Factory.NewCounter(prometheus.CounterOpts{
 		Name: "sharding_shares_total",
 		Help: "Times this replica started work on a range of namespaces.",
 	})

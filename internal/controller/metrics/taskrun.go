@@ -10,6 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/controller/settings"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/internal/engine/taskrun"
 	"millrace/wire"
 )
@@ -22,18 +23,18 @@ func (r *Registry) TaskRuns(in Runs) taskrun.Trace {
 	}
 	standalone := duration("taskrun_duration_seconds", "How long TaskRuns took in seconds, from start to completion.")
 	children := duration("pipelinerun_taskrun_duration_seconds", "How long the TaskRuns of PipelineRuns took in seconds, from start to completion.")
-	completed := r.newCounterVec(tektonMetricPrefix+"taskrun_total", "TaskRuns that have completed.", nil, "status")
-	initSeriesAtZero(completed, "success", "failed", "cancelled")
+	completed := r.NewCounterVec(tektonMetricPrefix+"taskrun_total", "TaskRuns that have completed.", nil, "status")
+	stagemetrics.InitSeriesAtZero(completed, "success", "failed", "cancelled")
 	noop := r.noopReconcileCounter("taskrun")
-	fellBack := r.factory.NewCounter(prometheus.CounterOpts{
+	fellBack := r.Factory.NewCounter(prometheus.CounterOpts{
 		Name: "taskrun_entrypoint_fallbacks_total",
 		Help: "Pods that could not mount Millrace's entrypoint as an image volume, and were recreated with an init container.",
 	})
-	failed := r.newCounterVec("taskrun_failed_attempts_total",
+	failed := r.NewCounterVec("taskrun_failed_attempts_total",
 		"Failed attempts of TaskRuns, including those that were retried, by reason, such as PodDeleted or PodEvicted.", nil, "reason")
-	initSeriesAtZero(failed, crds.TaskRunReasonPodDeleted, crds.TaskRunReasonPodEvicted)
+	stagemetrics.InitSeriesAtZero(failed, crds.TaskRunReasonPodDeleted, crds.TaskRunReasonPodEvicted)
 	r.registerQuotaWaits(crds.ResourceTaskRuns, in)
-	r.registry.MustRegister(dynamicCollector(in.collectRunningTaskRuns))
+	r.Prometheus.MustRegister(dynamicCollector(in.collectRunningTaskRuns))
 	return taskrun.Trace{
 		Done: func(d taskrun.Done) {
 			run, seconds := in.readLabelFields(d.Key), standalone

@@ -11,16 +11,16 @@ import (
 
 // Webhook returns the hooks of the webhook server. The webhook label holds the request path.
 func (r *Registry) Webhook() webhook.Trace {
-	requests := r.factory.NewCounterVec(prometheus.CounterOpts{
+	requests := r.Factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "controller_runtime_webhook_requests_total",
 		Help: "Total number of admission requests by HTTP status code.",
 	}, []string{"webhook", "code"})
-	seconds := r.factory.NewHistogramVec(prometheus.HistogramOpts{
+	seconds := r.Factory.NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "controller_runtime_webhook_latency_seconds",
 		Help:    "Histogram of the latency of processing admission requests.",
 		Buckets: []float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10},
 	}, []string{"webhook"})
-	handshakes := r.factory.NewCounter(prometheus.CounterOpts{
+	handshakes := r.Factory.NewCounter(prometheus.CounterOpts{
 		Name: "webhook_tls_handshake_errors_total",
 		Help: "Failed TLS handshakes, for example from an API server that does not trust the certificate.",
 	})
@@ -39,7 +39,7 @@ func (r *Registry) Webhook() webhook.Trace {
 
 // Certificate exports the expiry time of the serving certificate, or 0 if there is none.
 func (r *Registry) Certificate(expires func() time.Time) {
-	r.factory.NewGaugeFunc(prometheus.GaugeOpts{
+	r.Factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "webhook_certificate_expiry_timestamp_seconds",
 		Help: "Unix time at which the webhook's certificate expires. Millrace renews the certificate when a third of its lifetime remains.",
 	}, func() float64 {

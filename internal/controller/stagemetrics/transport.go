@@ -1,4 +1,4 @@
-package metrics
+package stagemetrics
 
 import (
 	"net/http"
@@ -13,11 +13,11 @@ import (
 // watches do not distort it.
 func (r *Registry) Transport() func(http.RoundTripper) http.RoundTripper {
 	t := instrumentedTransport{
-		requestCount: r.factory.NewCounterVec(prometheus.CounterOpts{
+		requestCount: r.Factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "rest_client_requests_total",
 			Help: "Number of HTTP requests, partitioned by status code, method, and host.",
 		}, []string{"code", "method", "host"}),
-		requestDuration: r.factory.NewHistogramVec(prometheus.HistogramOpts{
+		requestDuration: r.Factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "rest_client_request_duration_seconds",
 			Help:    "Request latency in seconds, until the response's headers. Broken down by verb, and host.",
 			Buckets: []float64{0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60},

@@ -1,4 +1,4 @@
-package metrics
+package stagemetrics
 
 import (
 	"strconv"
@@ -7,15 +7,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"millrace/fifo"
-	"millrace/indexer"
 )
 
 // These are the values of the tier label, for uncompressed and compressed objects.
 const tierUncompressed, tierCompressed = "plain", "packed"
 
-func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Indexer, *fifo.FIFO)) {
+func (r *Registry) storeMetrics(resource string) (fifo.Trace, func([]Stages)) {
 	labels := prometheus.Labels{"resource": resource}
-	latency := r.factory.NewHistogram(prometheus.HistogramOpts{
+	latency := r.Factory.NewHistogram(prometheus.HistogramOpts{
 		Name:        "informer_processing_latency_seconds",
 		Help:        "Seconds from receiving a watch event until its handlers returned.",
 		ConstLabels: labels,
@@ -43,23 +42,32 @@ func (r *Registry) storeMetrics(resource string) (fifo.Trace, func(*indexer.Inde
 	partialDecodes := desc("informer_partial_decode_total", "Cache reads that had to decode only an object's changed fields.")
 	version := desc("informer_store_resource_version", "The last 15 digits of the cache's resourceVersion.")
 	trace := fifo.Trace{Done: func(e fifo.Entry) { observeLatency(latency, e) }}
-	return trace, func(x *indexer.Indexer, f *fifo.FIFO) {
-		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
-			s := x.Stats()
-			send(queued, prometheus.GaugeValue, float64(f.Len()))
-			send(plainObjects, prometheus.GaugeValue, float64(s.Plain.Objects))
-			send(compressedObjects, prometheus.GaugeValue, float64(s.Packed.Objects))
-			send(plainSize, prometheus.GaugeValue, float64(s.Plain.Bytes))
-			send(compressedSize, prometheus.GaugeValue, float64(s.Packed.Bytes))
-			send(dictionaries, prometheus.GaugeValue, float64(s.DictionaryBytes))
-			send(packs, prometheus.CounterValue, float64(s.Packs))
-			send(unpacks, prometheus.CounterValue, float64(s.Unpacks))
-			send(failures, prometheus.CounterValue, float64(s.IndexFailures))
-			send(saved, prometheus.CounterValue, float64(s.SavedBytes))
-			send(decodes, prometheus.CounterValue, float64(s.Decodes))
-			send(partialDecodes, prometheus.CounterValue, float64(s.PartialDecodes))
-			if v, ok := versionAsFloat(x.ResourceVersion()); ok {
-				send(version, prometheus.GaugeValue, v)
+	return trace, func(parts []Stages) {
+		r.RegisterCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
+			gauges, counters := map[*prometheus.Desc]float64{}, map[*prometheus.Desc]float64{}
+			for _, part := range parts {
+				s := part.Indexer.Stats()
+				gauges[queued] += float64(part.FIFO.Len())
+				gauges[plainObjects] += float64(s.Plain.Objects)
+				gauges[compressedObjects] += float64(s.Packed.Objects)
+				gauges[plainSize] += float64(s.Plain.Bytes)
+				gauges[compressedSize] += float64(s.Packed.Bytes)
+				gauges[dictionaries] += float64(s.DictionaryBytes)
+				counters[packs] += float64(s.Packs)
+				counters[unpacks] += float64(s.Unpacks)
+				counters[failures] += float64(s.IndexFailures)
+				counters[saved] += float64(s.SavedBytes)
+				counters[decodes] += float64(s.Decodes)
+				counters[partialDecodes] += float64(s.PartialDecodes)
+				if v, ok := versionAsFloat(part.Indexer.ResourceVersion()); ok {
+					gauges[version] = max(gauges[version], v)
+				}
+			}
+			for desc, value := range gauges {
+				send(desc, prometheus.GaugeValue, value)
+			}
+			for desc, value := range counters {
+				send(desc, prometheus.CounterValue, value)
 			}
 		}, queued, plainObjects, compressedObjects, plainSize, compressedSize, dictionaries, packs, unpacks, failures, saved, decodes, partialDecodes, version)
 	}

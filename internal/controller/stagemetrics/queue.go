@@ -1,26 +1,27 @@
-package metrics
+package stagemetrics
 
 import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/workqueue"
 )
 
 // Queue registers client-go's workqueue metrics. It returns the queue's hooks, and a function that
 // the caller must call with the queue once it exists.
-func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*workqueue.Queue[K])) {
+func (r *Registry) Queue(name string) (workqueue.Trace[types.NamespacedName], func(*workqueue.Queue[types.NamespacedName])) {
 	labels := prometheus.Labels{"name": name}
 	seconds := func(metric, help string) prometheus.Histogram {
-		return r.factory.NewHistogram(prometheus.HistogramOpts{Name: metric, Help: help, ConstLabels: labels,
+		return r.Factory.NewHistogram(prometheus.HistogramOpts{Name: metric, Help: help, ConstLabels: labels,
 			Buckets: prometheus.ExponentialBuckets(1e-5, 10, 9)}) // 10 µs to 1000 s
 	}
 	waited := seconds("workqueue_queue_duration_seconds", "How long in seconds an item stays in workqueue before being requested.")
 	worked := seconds("workqueue_work_duration_seconds", "How long in seconds processing an item from workqueue takes.")
-	trace := workqueue.Trace[K]{
-		OnGet:  func(_ K, d time.Duration) { waited.Observe(d.Seconds()) },
-		OnDone: func(_ K, d time.Duration) { worked.Observe(d.Seconds()) },
+	trace := workqueue.Trace[types.NamespacedName]{
+		OnGet:  func(_ types.NamespacedName, d time.Duration) { waited.Observe(d.Seconds()) },
+		OnDone: func(_ types.NamespacedName, d time.Duration) { worked.Observe(d.Seconds()) },
 	}
 	desc := func(metric, help string) *prometheus.Desc { return prometheus.NewDesc(metric, help, nil, labels) }
 	depth := desc("workqueue_depth", "Current depth of workqueue: keys that could run now.")
@@ -35,8 +36,8 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 	}
 	waiting, backingOff, ready, processing, dirty := stateDesc("waiting"), stateDesc("backing_off"),
 		stateDesc("ready"), stateDesc("processing"), stateDesc("dirty")
-	return trace, func(q *workqueue.Queue[K]) {
-		r.registerCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
+	return trace, func(q *workqueue.Queue[types.NamespacedName]) {
+		r.RegisterCollector(func(send func(*prometheus.Desc, prometheus.ValueType, float64)) {
 			s := q.Stats()
 			send(waiting, prometheus.GaugeValue, float64(s.Waiting))
 			send(backingOff, prometheus.GaugeValue, float64(s.BackingOff))
@@ -50,26 +51,4 @@ func Queue[K comparable](r *Registry, name string) (workqueue.Trace[K], func(*wo
 			send(longest, prometheus.GaugeValue, s.LongestRunning.Seconds())
 		}, waiting, backingOff, ready, processing, dirty, depth, adds, retries, unfinished, longest)
 	}
-}
-
-// registerCollector registers a function that reads metric values at each scrape.
-func (r *Registry) registerCollector(read func(send func(*prometheus.Desc, prometheus.ValueType, float64)), descs ...*prometheus.Desc) {
-	r.registry.MustRegister(funcCollector{descs, read})
-}
-
-type funcCollector struct {
-	descs      []*prometheus.Desc
-	readValues func(send func(*prometheus.Desc, prometheus.ValueType, float64))
-}
-
-func (c funcCollector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range c.descs {
-		ch <- d
-	}
-}
-
-func (c funcCollector) Collect(ch chan<- prometheus.Metric) {
-	c.readValues(func(d *prometheus.Desc, kind prometheus.ValueType, v float64) {
-		ch <- prometheus.MustNewConstMetric(d, kind, v)
-	})
 }
