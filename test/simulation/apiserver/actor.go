@@ -78,7 +78,7 @@ func (r *Resource) untyped(object any) (*unstructured.Unstructured, error) {
 func (a Actor) Patch(resource, subresource string, key types.NamespacedName, patch string) (*Object, error) {
 	return a.apply(write{
 		Verb: "patch", Resource: resource, Subresource: subresource, Key: key,
-		resource: a.server.resources[resource], patchType: types.MergePatchType, patch: []byte(patch),
+		resource: a.server.resources[resource], gv: a.server.resources[resource].GroupVersion(), patchType: types.MergePatchType, patch: []byte(patch),
 	})
 }
 
@@ -91,7 +91,7 @@ func (a Actor) Delete(resource string, key types.NamespacedName, options metav1.
 }
 
 func (a Actor) apply(w write) (*Object, error) {
-	w.Actor, w.trusted = a.name, true
+	w.Actor, w.manager, w.trusted = a.name, a.name, true
 	w.Request = a.server.numbered(w.Request)
 	w.sent = time.Now()
 	out, err := a.server.apply(w)

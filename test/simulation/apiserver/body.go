@@ -45,7 +45,7 @@ func newBodies(all map[string]*Resource) *bodies {
 		shapes: map[*Resource]func() *shape{},
 	}
 	for _, r := range all {
-		if r.custom != nil {
+		if r.custom != nil && r.crd == nil {
 			b.shapes[r] = sync.OnceValue(func() *shape { return shapes{}.of(reflect.TypeOf(r.custom())) })
 		}
 	}
@@ -137,7 +137,11 @@ func (b *bodies) custom(a call, raw []byte) (*body, *apierrors.StatusError) {
 		return to, nil
 	}
 	u.SetAPIVersion(a.resource.apiVersion())
-	to.unknown, to.invalid = b.shapes[a.resource]().prune(u.Object, nil)
+	if a.resource.crd != nil {
+		to.unknown, to.invalid = a.resource.checkSchema(u, a.Subresource)
+	} else {
+		to.unknown, to.invalid = b.shapes[a.resource]().prune(u.Object, nil)
+	}
 	for i, path := range to.unknown {
 		to.unknown[i] = fmt.Sprintf("unknown field %q", path)
 	}
@@ -180,7 +184,7 @@ func (b *body) matchPath(a call) *apierrors.StatusError {
 	case name != a.Key.Name:
 		return apierrors.NewBadRequest(fmt.Sprintf("the name of the object (%s) does not match the name on the URL (%s)", name, a.Key.Name))
 	}
-	if ns != "" && ns != a.Key.Namespace {
+	if ns != "" && ns != a.Key.Namespace && !a.resource.global {
 		return apierrors.NewBadRequest("the namespace of the provided object does not match the namespace sent on the request")
 	}
 	b.SetNamespace(a.Key.Namespace)

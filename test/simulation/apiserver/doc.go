@@ -16,10 +16,14 @@
 //   - Consistent, not-older-than and exact lists; pages with expiring continue tokens; streaming
 //     lists; watches with history, a bookmark every minute, and 410 after compaction.
 //   - JSON merge patch, JSON patch, and strategic merge patch for built-in kinds.
+//   - With Config.FieldManagement: managedFields and server-side apply, for built-in kinds and for the list
+//     and map types of a CRD. A custom resource without a CRD has atomic lists, except in its metadata.
+//   - With Config.Resources: every built-in kind ([BuiltIn]), and custom resources with the scope, status
+//     subresource, selectable fields, defaults and OpenAPI validation of their CRD ([ParseCRDs]).
 //   - Finalizers, pod grace periods, deletecollection and garbage collection ([Actor.Collect]).
 //   - JSON, protobuf for built-in kinds, PartialObjectMetadata, and the errors for unsupported
 //     paths, methods and encodings.
-//   - Defaulting of built-in kinds, pruning of unknown fields, and validation of metadata, of
+//   - Defaulting of the built-in kinds in kinds.go, pruning of unknown fields, and validation of metadata, of
 //     types and required fields in custom resources, and of some pod fields.
 //   - Restore from a backup, with or without a resourceVersion bump.
 //
@@ -28,8 +32,9 @@
 // # Not modelled
 //
 // Admission, except for namespaces, ServiceAccounts, object count quotas and injected rejections;
-// tables; managedFields and server-side apply; PVC protection; most built-in validation;
-// aggregation; OpenAPI; HTTP/2.
+// tables; PVC protection; most built-in defaulting and validation; subresources other than status
+// and log; conversion between API versions; a CRD's CEL rules, validation ratcheting and check for
+// duplicate list keys outside an apply; discovery; aggregation; OpenAPI; HTTP/2.
 //
 // # Guarantees
 //

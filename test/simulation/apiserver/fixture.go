@@ -48,8 +48,8 @@ func (s *Server) Replay(o *Object) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	shared := *o
-	shared.resource = s.resources[o.resource.Resource]
-	objects := s.objects[o.resource.Resource]
+	shared.resource = s.resources[o.resource.Name()]
+	objects := s.objects[o.resource.Name()]
 	s.version, s.history = o.version, append(s.history, change{version: o.version, before: objects[o.key], after: &shared})
 	objects[o.key] = &shared
 	s.notifyLocked(shared.resource)

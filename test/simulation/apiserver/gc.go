@@ -17,12 +17,12 @@ func (a Actor) Collect() {
 		switch owned := a.server.all(func(o *Object) bool { return owns(owner, o) }); {
 		case slices.Contains(owner.GetFinalizers(), metav1.FinalizerOrphanDependents):
 			for _, o := range owned {
-				_ = a.Release(o.resource.Resource, o.Key(), owner.GetUID())
+				_ = a.Release(o.resource.Name(), o.Key(), owner.GetUID())
 			}
 			a.dropFinalizer(owner, metav1.FinalizerOrphanDependents)
 		case slices.Contains(owner.GetFinalizers(), metav1.FinalizerDeleteDependents):
 			for _, o := range owned {
-				_, _ = a.Delete(o.resource.Resource, o.Key(), metav1.DeleteOptions{})
+				_, _ = a.Delete(o.resource.Name(), o.Key(), metav1.DeleteOptions{})
 			}
 			if len(owned) == 0 {
 				a.dropFinalizer(owner, metav1.FinalizerDeleteDependents)
@@ -32,7 +32,7 @@ func (a Actor) Collect() {
 }
 
 func (a Actor) dropFinalizer(o *Object, name string) {
-	_, _ = Change(a, o.resource.Resource, "", o.Key(), func(m *map[string]any) {
+	_, _ = Change(a, o.resource.Name(), "", o.Key(), func(m *map[string]any) {
 		u := &unstructured.Unstructured{Object: *m}
 		u.SetFinalizers(slices.DeleteFunc(u.GetFinalizers(), func(f string) bool { return f == name }))
 	})

@@ -21,6 +21,8 @@ type rules struct {
 	upserts bool
 	// hasGeneration is true if the server maintains metadata.generation.
 	hasGeneration bool
+	// anyName is true if a name need not be a DNS subdomain.
+	anyName bool
 	// fill applies defaults on every write.
 	fill func(runtime.Object)
 	// onCreate sets the fields that only a new object gets.
@@ -105,7 +107,7 @@ func eventRules() rules {
 			"involvedObject.resourceVersion", "involvedObject.fieldPath", "reason", "reportingComponent", "source", "type",
 		},
 		check: checked(func(_, after *corev1.Event) (errs field.ErrorList) {
-			if of := after.InvolvedObject.Namespace; of != after.Namespace {
+			if of := after.InvolvedObject.Namespace; of != after.Namespace && (of != "" || after.Namespace != corev1.NamespaceDefault) {
 				errs = append(errs, field.Invalid(field.NewPath("involvedObject", "namespace"), of, "does not match event.namespace"))
 			}
 			return errs

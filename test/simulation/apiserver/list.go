@@ -192,9 +192,9 @@ func (s *Server) lagLocked(a call, floor uint64) uint64 {
 
 // sortedAsOfLocked returns the objects at an uncompacted resourceVersion, sorted by key.
 func (s *Server) sortedAsOfLocked(r *Resource, namespace string, version uint64) []*Object {
-	objects := s.objects[r.Resource]
+	objects := s.objects[r.Name()]
 	if version < s.version {
-		objects = s.rewoundLocked(r.Resource, version)
+		objects = s.rewoundLocked(r.Name(), version)
 	}
 	return sorted(objects, namespace)
 }
@@ -204,7 +204,7 @@ func (s *Server) rewoundLocked(resource string, version uint64) map[types.Namesp
 	then := maps.Clone(s.objects[resource])
 	for i := len(s.history) - 1; i >= 0 && s.history[i].version > version; i-- {
 		c := s.history[i]
-		if c.object().resource.Resource != resource {
+		if c.object().resource.Name() != resource {
 			continue
 		}
 		key := c.object().Key()

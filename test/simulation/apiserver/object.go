@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -107,6 +108,16 @@ func (o *Object) withOwnMetadata() *unstructured.Unstructured {
 	fields := maps.Clone(o.Object)
 	fields["metadata"] = runtime.DeepCopyJSONValue(fields["metadata"])
 	return &unstructured.Unstructured{Object: fields}
+}
+
+// inVersion returns the object with another apiVersion of its resource.
+func (o *Object) inVersion(gv schema.GroupVersion) *Object {
+	if gv == o.resource.GroupVersion() {
+		return o
+	}
+	u := o.withOwnMetadata()
+	u.SetAPIVersion(gv.String())
+	return newObject(o.resource, u, o.version)
 }
 
 // JSON returns the object's JSON encoding. The caller must not modify it.

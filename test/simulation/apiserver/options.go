@@ -71,11 +71,12 @@ func (s *Server) writeOptions(w *write, a call, contentType string) *apierrors.S
 		read(o)
 		kind, errs = "UpdateOptions", metav1validation.ValidateUpdateOptions(o)
 	case "patch":
-		if refused := patchable(a.resource, contentType); refused != nil {
+		if refused := s.patchable(a.resource, contentType); refused != nil {
 			return refused
 		}
 		o := &metav1.PatchOptions{}
 		read(o)
+		w.force = o.Force != nil && *o.Force
 		kind, errs = "PatchOptions", metav1validation.ValidatePatchOptions(o, types.PatchType(contentType))
 	default:
 		if len(a.body) > 0 {
@@ -96,12 +97,16 @@ func (s *Server) writeOptions(w *write, a call, contentType string) *apierrors.S
 	}
 }
 
-// patchable rejects unsupported patch types. Strategic merge patch needs a built-in kind; server-side apply is not
-// modelled.
-func patchable(r *Resource, contentType string) *apierrors.StatusError {
+// patchable rejects unsupported patch types. Strategic merge patch needs a built-in kind, and server-side apply needs
+// Config.FieldManagement.
+func (s *Server) patchable(r *Resource, contentType string) *apierrors.StatusError {
 	switch types.PatchType(contentType) {
 	case types.MergePatchType, types.JSONPatchType:
 		return nil
+	case types.ApplyYAMLPatchType:
+		if s.cfg.FieldManagement {
+			return nil
+		}
 	case types.StrategicMergePatchType:
 		if r.builtIn() {
 			return nil
@@ -154,8 +159,10 @@ func (f fieldsOf) Get(path string) string {
 		}
 		at = m[name]
 	}
-	text, _ := at.(string)
-	return text
+	if at == nil {
+		return ""
+	}
+	return fmt.Sprint(at)
 }
 
 func parseVersion(text string) (uint64, *apierrors.StatusError) {

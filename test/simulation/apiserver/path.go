@@ -26,23 +26,23 @@ func (s *Server) parse(r *http.Request, a call) *call {
 	if watch {
 		parts = parts[1:]
 	}
-	if len(parts) > 2 && parts[0] == "namespaces" {
+	if len(parts) > 2 && parts[0] == "namespaces" && parts[2] != "status" {
 		a.Key.Namespace, parts = parts[1], parts[2:]
 	}
 	if len(parts) == 0 {
 		return nil
 	}
-	a.Group, a.Resource = a.gv.Group, parts[0]
+	a.Group = a.gv.Group
 	if len(parts) > 1 {
 		a.Key.Name = parts[1]
 	}
 	if len(parts) > 2 {
 		a.Subresource = parts[2]
 	}
-	a.resource = s.resources[a.Resource]
-	if a.resource == nil || !a.resource.serves(a.gv) {
+	if a.resource = s.routes[a.gv.WithResource(parts[0])]; a.resource == nil {
 		return nil
 	}
+	a.Resource = a.resource.Name()
 	a.Verb = verb(r, a)
 	if watch {
 		a.Verb = "watch"

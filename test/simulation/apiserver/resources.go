@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"encoding/json"
 	"reflect"
 	"slices"
@@ -23,6 +24,7 @@ type Resource struct {
 
 	Kind string
 
+	name   string   // see Name; empty for the plural
 	also   []string // additional served versions with the same schema
 	status bool     // has the status subresource
 	fields []string // supported field selectors, besides name and namespace
@@ -30,6 +32,8 @@ type Resource struct {
 
 	// custom returns a new value of a custom resource's Go type, from which the schema is derived.
 	custom func() any
+	// crd is set for a custom resource whose schema comes from a CRD instead.
+	crd *crdSchema
 
 	// Built-in kinds have constructors for their Go types, and defaulting and validation rules.
 	object func() runtime.Object
@@ -37,19 +41,37 @@ type Resource struct {
 	rules  rules
 }
 
+// Name identifies the resource in the methods of [Server] and [Actor]. It is the plural, such as "pods". For the results
+// of [BuiltIn] and [ParseCRDs], whose plurals may collide, it is PLURAL.VERSION.GROUP outside the core group.
+func (r *Resource) Name() string { return cmp.Or(r.name, r.Resource) }
+
+// qualify adds the version and the group to the resource's name.
+func (r *Resource) qualify() *Resource {
+	if r.Group != "" {
+		r.name = r.Resource + "." + r.Version + "." + r.Group
+	}
+	return r
+}
+
+// Namespaced reports whether the resource's objects are in namespaces.
+func (r *Resource) Namespaced() bool { return !r.global }
+
+// HasStatus reports whether the resource has the status subresource.
+func (r *Resource) HasStatus() bool { return r.status }
+
 func (r *Resource) apiVersion() string { return r.GroupVersion().String() }
 
 func (r *Resource) gvk() schema.GroupVersionKind { return r.GroupVersion().WithKind(r.Kind) }
 
 func (r *Resource) builtIn() bool { return r.object != nil }
 
-// resources returns the modelled resources by plural name.
-func resources() map[string]*Resource {
+// resources returns the default resources.
+func resources() []*Resource {
 	core, tekton := schema.GroupVersion{Version: "v1"}, schema.GroupVersion{Group: crds.Group, Version: "v1"}
 	beta := schema.GroupVersion{Group: crds.Group, Version: "v1beta1"}
 	policies := schema.GroupVersion{Group: crds.Group, Version: crds.VersionVerificationPolicies}
 	admission := admissionv1.SchemeGroupVersion
-	all := []*Resource{
+	return []*Resource{
 		{GroupVersionResource: tekton.WithResource("tasks"), Kind: "Task", custom: newOf[crds.Task]},
 		{GroupVersionResource: beta.WithResource("stepactions"), Kind: "StepAction", also: []string{"v1", "v1alpha1"}, custom: newOf[crds.StepAction]},
 		{GroupVersionResource: tekton.WithResource("taskruns"), Kind: "TaskRun", status: true, custom: newOf[crds.TaskRun],
@@ -81,11 +103,6 @@ func resources() map[string]*Resource {
 		builtIn(schedulingv1.SchemeGroupVersion.WithResource("priorityclasses"), "PriorityClass", rules{global: true}),
 		builtIn(core.WithResource("namespaces"), "Namespace", rules{global: true}),
 	}
-	byName := map[string]*Resource{}
-	for _, r := range all {
-		byName[r.Resource] = r
-	}
-	return byName
 }
 
 // A definition is a CustomResourceDefinition with an opaque spec. Creating one does not make the server serve a new resource.
@@ -112,7 +129,10 @@ func builtIn(gvr schema.GroupVersionResource, kind string, of rules) *Resource {
 	}
 }
 
-// serves reports whether the resource is available in an API version.
-func (r *Resource) serves(gv schema.GroupVersion) bool {
-	return r.Group == gv.Group && (r.Version == gv.Version || slices.Contains(r.also, gv.Version))
+// versions returns the API versions in which the resource is available.
+func (r *Resource) versions() []string { return append([]string{r.Version}, r.also...) }
+
+// Serves reports whether the resource holds objects of a kind and API version.
+func (r *Resource) Serves(gvk schema.GroupVersionKind) bool {
+	return r.Group == gvk.Group && r.Kind == gvk.Kind && slices.Contains(r.versions(), gvk.Version)
 }

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -8,15 +9,21 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
-// A shape is a simplified OpenAPI schema derived from a Go type. A type with its own UnmarshalJSON accepts any value.
+// A shape is a simplified OpenAPI schema derived from a Go type or a CRD. A Go type with its own UnmarshalJSON accepts any value.
 type shape struct {
 	kind     string // object, array, string, boolean, integer, number; empty: anything
 	fields   map[string]*shape
 	required []string // names of required fields
 	elements *shape   // schema of array items or map values
+
+	// Only a CRD sets the following fields.
+	preserve bool // unknown fields are kept
+	dropNull bool // a null counts as a missing field
+	fallback any  // the default
 }
 
 type shapes map[reflect.Type]*shape
@@ -95,7 +102,7 @@ func (s *shape) prune(value any, at *field.Path) (unknown []string, errs field.E
 				visit(of, x[name], at.Child(name))
 			case s.elements != nil:
 				visit(s.elements, x[name], at.Key(name))
-			case s.fields != nil:
+			case s.fields != nil && !s.preserve:
 				unknown = append(unknown, at.Child(name).String())
 				delete(x, name)
 			}
@@ -113,6 +120,34 @@ func (s *shape) prune(value any, at *field.Path) (unknown []string, errs field.E
 		}
 	}
 	return unknown, errs
+}
+
+// fill removes the nulls that the schema does not allow from a value, and then applies the defaults.
+func (s *shape) fill(value any) {
+	switch x := value.(type) {
+	case map[string]any:
+		for name, each := range x {
+			if of := cmp.Or(s.fields[name], s.elements); of != nil && of.dropNull && each == nil {
+				delete(x, name)
+			}
+		}
+		for name, of := range s.fields {
+			if _, set := x[name]; !set && of.fallback != nil {
+				x[name] = runtime.DeepCopyJSONValue(of.fallback)
+			}
+		}
+		for name, each := range x {
+			if of := cmp.Or(s.fields[name], s.elements); of != nil {
+				of.fill(each)
+			}
+		}
+	case []any:
+		for _, each := range x {
+			if s.elements != nil {
+				s.elements.fill(each)
+			}
+		}
+	}
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

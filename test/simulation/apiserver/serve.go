@@ -257,7 +257,7 @@ func (s *Server) write(w http.ResponseWriter, r *http.Request, a call) {
 func (s *Server) toWrite(r *http.Request, a call) (act write, unknown *[]string, refused *apierrors.StatusError) {
 	act = write{
 		Request: a.Request, resource: a.resource, sent: a.sent, fault: a.verdict.Fault, lost: a.lost(),
-		dryRun: a.query.Get("dryRun") == metav1.DryRunAll,
+		dryRun: a.query.Get("dryRun") == metav1.DryRunAll, gv: a.gv, manager: managerOf(r, a),
 	}
 	unknown = new([]string)
 	take := func(b *body, refused *apierrors.StatusError) (*body, *apierrors.StatusError) {
@@ -337,19 +337,12 @@ func respond(w http.ResponseWriter, a call, out outcome, unknown []string, refus
 // deletedStatus returns the Status response to a completed delete. It is not used for pods, where the response is the deleted pod.
 func deletedStatus(a call, o *Object) metav1.Status {
 	return metav1.Status{Status: metav1.StatusSuccess, Details: &metav1.StatusDetails{
-		Name: o.GetName(), Group: a.resource.Group, Kind: a.Resource, UID: o.GetUID(),
+		Name: o.GetName(), Group: a.resource.Group, Kind: a.resource.Resource, UID: o.GetUID(),
 	}}
 }
 
 // inRequestedVersion returns the object with the apiVersion of the request's URL.
-func (a call) inRequestedVersion(o *Object) *Object {
-	if a.gv == a.resource.GroupVersion() {
-		return o
-	}
-	u := o.withOwnMetadata()
-	u.SetAPIVersion(a.gv.String())
-	return newObject(o.resource, u, o.version)
-}
+func (a call) inRequestedVersion(o *Object) *Object { return o.inVersion(a.gv) }
 
 func refuse(w http.ResponseWriter, a call, refused *apierrors.StatusError) {
 	if refused.ErrStatus.Status == "" && refused.ErrStatus.Code == http.StatusNotFound {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -31,6 +32,13 @@ type Config struct {
 	PageCap int
 	// Custom lists additional custom resources.
 	Custom []*Resource
+	// Resources replaces the default resources, which are Millrace's kinds and the built-in kinds that Millrace uses.
+	// See [BuiltIn] and [ParseCRDs].
+	Resources []*Resource
+	// FieldManagement enables metadata.managedFields and server-side apply. It makes every write slower.
+	FieldManagement bool
+	// NoAdmission accepts an object whose namespace or ServiceAccount does not exist.
+	NoAdmission bool
 	// NoWatchList rejects streaming lists (sendInitialEvents).
 	NoWatchList bool
 	// Minor is the Kubernetes minor version that /version reports. Default: 37.
@@ -40,7 +48,8 @@ type Config struct {
 // Server is an API server and its store.
 type Server struct {
 	cfg       Config
-	resources map[string]*Resource
+	resources map[string]*Resource // by Resource.Name
+	routes    map[schema.GroupVersionResource]*Resource
 	bodies    *bodies
 	pipes     network
 
@@ -101,13 +110,21 @@ func New(cfg Config) *Server {
 		cfg.Minor = 37
 	}
 	s := &Server{
-		cfg: cfg, resources: resources(), pipes: newNetwork(),
+		cfg: cfg, resources: map[string]*Resource{}, routes: map[schema.GroupVersionResource]*Resource{}, pipes: newNetwork(),
 		version: 1000, compacted: 1000,
 		objects: map[string]map[types.NamespacedName]*Object{}, removed: map[string]bool{},
 		asked: map[Request]int{}, watches: map[*watcher]bool{}, changed: map[*Resource]chan struct{}{},
 	}
-	for _, also := range cfg.Custom {
-		s.resources[also.Resource] = also
+	if cfg.Resources == nil {
+		cfg.Resources = resources()
+	}
+	for _, r := range slices.Concat(cfg.Resources, cfg.Custom) {
+		s.resources[r.Name()] = r
+	}
+	for _, r := range s.resources {
+		for _, version := range r.versions() {
+			s.routes[r.GroupResource().WithVersion(version)] = r
+		}
 	}
 	s.bodies = newBodies(s.resources)
 	for name := range s.resources {
@@ -140,11 +157,11 @@ func (s *Server) commitLocked(r *Resource, key types.NamespacedName, before, aft
 		last := before.withOwnMetadata()
 		last.SetResourceVersion(fmt.Sprint(s.version))
 		c.last = newObject(r, last, s.version)
-		delete(s.objects[r.Resource], key)
+		delete(s.objects[r.Name()], key)
 	} else {
 		after.SetResourceVersion(fmt.Sprint(s.version))
 		c.after = newObject(r, after.Unstructured, s.version)
-		s.objects[r.Resource][key] = c.after
+		s.objects[r.Name()][key] = c.after
 	}
 	s.history = append(s.history, c)
 	s.notifyLocked(r)
@@ -188,7 +205,7 @@ func (s *Server) Version() uint64 {
 	return s.version
 }
 
-// Resources returns the sorted plural names of all resources.
+// Resources returns the sorted names of all resources. See [Resource.Name].
 func (s *Server) Resources() []string { return slices.Sorted(maps.Keys(s.resources)) }
 
 // Objects returns all objects of a resource, sorted by namespace and name.

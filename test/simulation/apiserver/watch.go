@@ -328,7 +328,7 @@ func (f *watcher) sendEvent(e Event) bool {
 func (s *Server) superseded(o *Object) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := s.objects[o.resource.Resource][o.Key()]
+	now := s.objects[o.resource.Name()][o.Key()]
 	return now == nil || now.version > o.version
 }
 

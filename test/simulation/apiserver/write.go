@@ -12,6 +12,7 @@ import (
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/validation"
+	pathvalidation "k8s.io/apimachinery/pkg/api/validation/path"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,6 +27,9 @@ type write struct {
 	Request
 
 	resource *Resource
+	gv       schema.GroupVersion // the API version of a patch
+	manager  string              // the field manager
+	force    bool                // an apply takes over conflicting fields
 	dryRun   bool
 	trusted  bool // a direct write by a simulated user or kubelet, which skips validation
 	sent     time.Time
@@ -53,7 +57,7 @@ func (s *Server) apply(w write) (outcome, *apierrors.StatusError) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := Exchange{Request: w.Request, Sent: w.sent, At: time.Now(), Fault: w.fault, Lost: w.lost, Body: w.patch, Code: http.StatusOK}
-	before := s.objects[w.resource.Resource][w.Key]
+	before := s.objects[w.resource.Name()][w.Key]
 	plan, err := s.planWriteLocked(w, &e, before)
 	out := outcome{object: before, created: before == nil, gone: err == nil && plan.gone}
 	switch {
@@ -106,10 +110,14 @@ func (s *Server) commitPlanLocked(w write, before *Object, do writePlan) (answer
 func (s *Server) planWriteLocked(w write, e *Exchange, before *Object) (writePlan, *apierrors.StatusError) {
 	group := w.resource.GroupResource()
 	switch {
-	case s.removed[w.resource.Resource]:
+	case s.removed[w.resource.Name()]:
 		return writePlan{}, noResource()
 	case w.Verb == "create" || w.Verb == "update" && before == nil && w.resource.rules.upserts:
+		s.trackFields(w, nil, w.object)
 		after, err := s.planCreateLocked(w)
+		return writePlan{after: after}, err
+	case before == nil && w.isApply() && w.Subresource == "":
+		after, err := s.planCreateByApplyLocked(w)
 		return writePlan{after: after}, err
 	case before == nil:
 		return writePlan{}, apierrors.NewNotFound(group, w.Key.Name)
@@ -120,6 +128,7 @@ func (s *Server) planWriteLocked(w write, e *Exchange, before *Object) (writePla
 	if err != nil {
 		return writePlan{}, err
 	}
+	s.trackFields(w, before, changed)
 	if fields := changed.GetManagedFields(); len(fields) == 1 && fields[0] == (metav1.ManagedFieldsEntry{}) {
 		changed.SetManagedFields(nil) // a client clears managedFields by setting it to [{}]
 	}
@@ -130,7 +139,7 @@ func (s *Server) planWriteLocked(w write, e *Exchange, before *Object) (writePla
 	if err := checkConflict(w, before, changed); err != nil {
 		return writePlan{}, err
 	}
-	return planUpdate(w, before, changed)
+	return s.planUpdate(w, before, changed)
 }
 
 // checkConflict rejects a write whose resourceVersion is stale, or is required but missing. It also rejects an update whose UID is not the stored object's.
@@ -164,7 +173,7 @@ func keyInStore(w write) string {
 	if !w.resource.builtIn() {
 		prefix += w.resource.Group + "/"
 	}
-	return prefix + w.Resource + "/" + w.Key.String()
+	return prefix + w.resource.Resource + "/" + w.Key.String()
 }
 
 // planCreateLocked applies defaults to a new object and validates it.
@@ -191,6 +200,9 @@ func (s *Server) planCreateLocked(w write) (*Object, *apierrors.StatusError) {
 	}
 	if r.status && !r.builtIn() {
 		delete(u.Object, "status")
+		if r.crd != nil {
+			r.crd.shape.fill(u.Object) // the status may have a default
+		}
 	}
 	if r.builtIn() {
 		object := typed(r, u)
@@ -240,11 +252,19 @@ func (r *Resource) validate(before *Object, u *unstructured.Unstructured, after 
 	}
 }
 
+// validateName implements validation.ValidateNameFunc.
+func (r *Resource) validateName(name string, prefix bool) []string {
+	if r.rules.anyName {
+		return pathvalidation.ValidatePathSegmentName(name, prefix)
+	}
+	return validation.NameIsDNSSubdomain(name, prefix)
+}
+
 // validateCreate rejects a new object with invalid metadata or fields.
 func validateCreate(w write, u *unstructured.Unstructured) *apierrors.StatusError {
 	var errs field.ErrorList
 	if len(w.invalid) == 0 || w.resource.builtIn() {
-		errs = validation.ValidateObjectMetaAccessor(u, !w.resource.global, validation.NameIsDNSSubdomain, field.NewPath("metadata"))
+		errs = validation.ValidateObjectMetaAccessor(u, !w.resource.global, w.resource.validateName, field.NewPath("metadata"))
 	}
 	return invalid(w, u, append(errs, w.invalid...))
 }
@@ -261,7 +281,7 @@ func invalid(w write, u *unstructured.Unstructured, errs field.ErrorList) *apier
 
 // admitLocked rejects a create if the namespace or a pod's ServiceAccount is missing. The check is off while the store has no Namespace objects.
 func (s *Server) admitLocked(w write, u *unstructured.Unstructured) *apierrors.StatusError {
-	if len(s.objects["namespaces"]) == 0 || w.resource.global || w.trusted {
+	if s.cfg.NoAdmission || len(s.objects["namespaces"]) == 0 || w.resource.global || w.trusted {
 		return nil
 	}
 	if s.objects["namespaces"][types.NamespacedName{Name: w.Key.Namespace}] == nil {
@@ -275,7 +295,7 @@ func (s *Server) admitLocked(w write, u *unstructured.Unstructured) *apierrors.S
 		fmt.Errorf("error looking up service account %s/%s: serviceaccount %[2]q not found", w.Key.Namespace, account))
 }
 
-// changedBy returns the object as it would be after an update or patch.
+// changedBy returns the object as it would be after an update or patch. Only an apply may have a nil before.
 func changedBy(w *write, before *Object) (*unstructured.Unstructured, *apierrors.StatusError) {
 	if w.Verb == "update" {
 		return w.object, nil
@@ -305,6 +325,10 @@ type jsonPatchOp struct {
 }
 
 func patched(w write, before *Object) ([]byte, *apierrors.StatusError) {
+	if w.isApply() {
+		return applied(w, before)
+	}
+	before = before.inVersion(w.gv)
 	switch w.patchType {
 	case types.MergePatchType:
 		if json.Valid(w.patch) {
@@ -374,12 +398,15 @@ func patchPreconditions(patch []byte) (uid types.UID, resourceVersion string) {
 }
 
 // planUpdate copies server-managed fields, such as creationTimestamp, from the stored object to the updated one, and validates the result.
-func planUpdate(w write, before *Object, changed *unstructured.Unstructured) (writePlan, *apierrors.StatusError) {
+func (s *Server) planUpdate(w write, before *Object, changed *unstructured.Unstructured) (writePlan, *apierrors.StatusError) {
 	r := w.resource
 	if len(w.invalid) > 0 {
 		return writePlan{}, invalid(w, changed, w.invalid)
 	}
 	u := applySubresource(w, before, changed)
+	if s.cfg.FieldManagement {
+		u.SetManagedFields(changed.GetManagedFields())
+	}
 	if u.GetUID() == "" {
 		u.SetUID(before.GetUID())
 	}
@@ -388,7 +415,7 @@ func planUpdate(w write, before *Object, changed *unstructured.Unstructured) (wr
 	u.SetDeletionGracePeriodSeconds(before.GetDeletionGracePeriodSeconds())
 	u.SetResourceVersion(before.GetResourceVersion())
 	u.SetGeneration(before.GetGeneration())
-	if reflect.DeepEqual(u.Object, before.Object) {
+	if reflect.DeepEqual(u.Object, before.Object) || s.cfg.FieldManagement && equalExceptManagerTimes(u, before.Unstructured) {
 		return writePlan{after: before}, nil
 	}
 	if err := validateUpdate(w, before, u); err != nil {
