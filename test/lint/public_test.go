@@ -11,7 +11,8 @@ import (
 
 // publicPackages lists the packages of the main module that other modules may import.
 var publicPackages = []string{
-	"crds", "fifo", "handler", "indexer", "informer", "predicate", "reconcile", "reconcile/call", "reflector", "transform", "wire", "workqueue",
+	"crds", "fifo", "handler", "indexer", "informer", "informer/informertest", "predicate", "reconcile", "reconcile/call", "reflector", "transform", "wire",
+	"workqueue",
 }
 
 func TestOnlyThePackagesInTheManualArePublic(t *testing.T) {

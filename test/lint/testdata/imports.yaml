@@ -7,6 +7,8 @@ handler: [indexer, predicate, wire, workqueue]
 indexer: [fifo, wire]
 informer: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require, test/util/testserver,
   transform, wire, workqueue]
+informer/informertest: [internal/base/editdistance, test/simulation/apiserver, test/util/testserver]
+informer/informertest_test: [informer, reconcile, test/util/require]
 predicate: [indexer, wire]
 reconcile: [internal/base/hook, workqueue]
 reflector: [internal/base/hook, test/simulation/apiserver, test/util/testserver, wire]
