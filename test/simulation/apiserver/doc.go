@@ -36,6 +36,9 @@
 // and log; conversion between API versions; a CRD's CEL rules, validation ratcheting and check for
 // duplicate list keys outside an apply; discovery; aggregation; OpenAPI; HTTP/2.
 //
+// A real server ignores a wrong metadata.uid in a patch of a custom resource's status. The model does so only with
+// Config.FieldManagement, and otherwise rejects the patch.
+//
 // # Guarantees
 //
 //  1. No two requests or watch events are handled at the same instant if [Interference] gives each a different delay.

@@ -406,6 +406,9 @@ func (s *Server) planUpdate(w write, before *Object, changed *unstructured.Unstr
 	u := applySubresource(w, before, changed)
 	if s.cfg.FieldManagement {
 		u.SetManagedFields(changed.GetManagedFields())
+		if w.Subresource == "status" && !r.builtIn() {
+			u.SetUID(before.GetUID()) // a real server discards the patched metadata before it could compare the UID
+		}
 	}
 	if u.GetUID() == "" {
 		u.SetUID(before.GetUID())

@@ -42,13 +42,33 @@ func scripts(t *testing.T) (all []*conformance.Script) {
 	return all
 }
 
+// widgetsCRD defines the custom resource of the scripts that test server-side apply.
+const widgetsCRD = "testdata/widgets.yaml"
+
+// configFor returns the configuration of the simulated server that a script needs.
+func configFor(t *testing.T, script *conformance.Script, fieldManagement bool) apiserver.Config {
+	t.Helper()
+	if !script.ManagesFields() {
+		return apiserver.Config{FieldManagement: fieldManagement}
+	}
+	text, err := os.ReadFile(widgetsCRD)
+	if err != nil {
+		t.Fatal(err)
+	}
+	widgets, err := apiserver.ParseCRDs(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return apiserver.Config{FieldManagement: true, Resources: apiserver.BuiltIn(), Custom: widgets}
+}
+
 // namespace has an unusual name, because every occurrence of it in a response is replaced with a placeholder before comparison.
 const namespace = "dialogue-of-the-model"
 
 // model runs a function against a new simulated API server. It must be called in a synctest bubble.
-func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
+func model(ctx context.Context, t *testing.T, cfg apiserver.Config, play func(*conformance.Server)) {
 	t.Helper()
-	s := apiserver.New(apiserver.Config{})
+	s := apiserver.New(cfg)
 	for resource, object := range map[string]metav1.ObjectMeta{"namespaces": {Name: namespace}, "serviceaccounts": {Namespace: namespace, Name: "default"}} {
 		if _, err := s.Actor("cluster").Create(resource, metav1.PartialObjectMetadata{ObjectMeta: object}); err != nil {
 			t.Fatal(err)
@@ -74,12 +94,17 @@ func model(ctx context.Context, t *testing.T, play func(*conformance.Server)) {
 	}
 }
 
-func TestSimulatedAPIServerMatchesResponsesRecordedFromRealOne(t *testing.T) {
+func TestSimulatedAPIServerMatchesResponsesRecordedFromRealOne(t *testing.T) { compareScripts(t, false) }
+
+func TestFieldManagementChangesNoOtherResponse(t *testing.T) { compareScripts(t, true) }
+
+func compareScripts(t *testing.T, fieldManagement bool) {
+	t.Helper()
 	exchanges, equal := 0, 0
 	for _, script := range scripts(t) {
 		t.Run(script.Name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				model(t.Context(), t, func(s *conformance.Server) {
+				model(t.Context(), t, configFor(t, script, fieldManagement), func(s *conformance.Server) {
 					answers, err := s.Run(t.Context(), script, namespace)
 					if err != nil {
 						t.Error(err)

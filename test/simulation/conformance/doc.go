@@ -24,5 +24,5 @@
 //     their order: v3 precedes v4, and v3+ is a list or bookmark between the two.
 //  3. A known difference between the two servers is explained after "differs:". The test fails if the
 //     difference disappears.
-//  4. managedFields are never compared, because the simulated server does not keep them.
+//  4. managedFields are compared only in the scripts whose names start with "apply", and without their order.
 package conformance

@@ -19,13 +19,14 @@ type mask struct {
 	versions  []uint64          // sorted resourceVersions of objects
 	generated []*regexp.Regexp  // patterns for names made from generateName
 	own       map[string]bool   // numbers that the script's requests contain; these numbers get no placeholder
+	managers  bool              // keep managedFields
 }
 
 var generateName = regexp.MustCompile(`generateName: ([^,}]+)`)
 
 // masked formats the responses as the test data stores them, with placeholders for UIDs and other server-specific values.
-func masked(namespace string, answers []*answer) []string {
-	m := &mask{namespace: namespace, names: map[string]string{}, own: map[string]bool{}}
+func masked(namespace string, answers []*answer, managers bool) []string {
+	m := &mask{namespace: namespace, names: map[string]string{}, own: map[string]bool{}, managers: managers}
 	for _, a := range answers {
 		for _, n := range numeral.FindAllString(a.asked, -1) {
 			m.own[n] = true
@@ -135,7 +136,7 @@ func (m *mask) value(field string, value any) any {
 		return m.object(field, x)
 	case string:
 		switch field {
-		case "creationTimestamp", "deletionTimestamp":
+		case "creationTimestamp", "deletionTimestamp", "time":
 			return "TIME"
 		case "continue":
 			if x != "" {
@@ -160,11 +161,13 @@ func isBookmark(event any) bool {
 func (m *mask) object(field string, x map[string]any) map[string]any {
 	all := make(map[string]any, len(x))
 	for key, each := range x {
-		// The simulated server does not track managedFields.
-		if key == "managedFields" && field == "metadata" {
-			continue
-		}
-		all[key] = m.value(key, each)
+		all[m.text(key)] = m.value(key, each) // a key of managedFields may contain a UID
+	}
+	if entries, ok := all["managedFields"].([]any); ok && m.managers {
+		// The server sorts the entries by their times, which differ between runs.
+		slices.SortFunc(entries, func(a, b any) int { return strings.Compare(inline(a), inline(b)) })
+	} else if field == "metadata" {
+		delete(all, "managedFields")
 	}
 	meta, ok := all["metadata"].(map[string]any)
 	if version, is := number(meta["resourceVersion"]); ok && is {

@@ -42,7 +42,7 @@ func (s *Server) Run(ctx context.Context, script *Script, namespace string) ([]s
 		}
 		all = append(all, a)
 	}
-	return masked(namespace, all), nil
+	return masked(namespace, all, script.ManagesFields()), nil
 }
 
 type runner struct {
@@ -125,6 +125,8 @@ func (p *runner) absolute(path string) string {
 		group = "/apis/tekton.dev/v1"
 	case "stepactions", "customruns":
 		group = "/apis/tekton.dev/v1beta1"
+	case "widgets":
+		group = "/apis/example.com/v1"
 	case "resolutionrequests":
 		group = "/apis/resolution.tekton.dev/v1beta1"
 	}

@@ -17,6 +17,9 @@ type Script struct {
 	preamble string
 }
 
+// ManagesFields reports whether the script tests server-side apply. Only the responses of such a script include managedFields.
+func (s *Script) ManagesFields() bool { return strings.HasPrefix(s.Name, "apply") }
+
 // An Exchange is one request and its recorded response.
 type Exchange struct {
 	// Title describes the behaviour that the exchange checks.

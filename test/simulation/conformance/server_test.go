@@ -85,7 +85,7 @@ func applyCRDs(t *testing.T, server realServer) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no CRDs: %v", err)
 	}
-	for _, file := range files {
+	for _, file := range append(files, widgetsCRD) {
 		raw, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
