@@ -1,20 +1,18 @@
 // Package informertest tests a controller without a cluster, against an in-memory model of the Kubernetes API server.
 //
-//	func TestFooGetsDeployment(t *testing.T) {
-//		synctest.Test(t, func(t *testing.T) {
-//			server := informertest.Start(t, "crd.yaml")
-//			group := informer.NewGroup(server.Config())
-//			addController(group)
-//			server.Go(group.Run)
+//	synctest.Test(t, func(t *testing.T) {
+//		server := informertest.Start(t, "crd.yaml")
+//		group := informer.NewGroup(server.Config())
+//		addController(group)
+//		server.Go(group.Run)
 //
-//			server.Apply(`{apiVersion: example.com/v1, kind: Foo, metadata: {name: web}, spec: {replicas: 2}}`)
-//			synctest.Sleep(time.Minute) // takes no real time
-//			var deployment appsv1.Deployment
-//			if !server.Get("deployments/default/web", &deployment) {
-//				t.Fatal("the controller created no Deployment")
-//			}
-//		})
-//	}
+//		server.Apply(`{apiVersion: example.com/v1, kind: Foo, metadata: {name: web}, spec: {replicas: 2}}`)
+//		synctest.Sleep(time.Minute) // takes no real time
+//		var deployment appsv1.Deployment
+//		if !server.Get("deployments/default/web", &deployment) {
+//			t.Fatal("the controller created no Deployment")
+//		}
+//	})
 //
 // The server opens no socket, so it works in a [testing/synctest] bubble, where a test can wait until the controller is
 // idle. Outside a bubble, poll [Server.Get].

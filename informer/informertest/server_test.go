@@ -80,7 +80,8 @@ func TestApplyOwnsItsFieldsAsAnotherUser(t *testing.T) {
 		forced, err := sites.Apply(t.Context(), "web", site, metav1.ApplyOptions{FieldManager: "controller", Force: true})
 		require.NoError(t, err)
 		require.Equal(t, forced.GetAPIVersion(), "example.com/"+version)
-		_, err = sites.Patch(t.Context(), "web", types.MergePatchType, []byte(`{"spec": {"image": "nginx"}}`), metav1.PatchOptions{FieldManager: "informertest"})
+		revert := []byte(`{"spec": {"image": "nginx"}}`)
+		_, err = sites.Patch(t.Context(), "web", types.MergePatchType, revert, metav1.PatchOptions{FieldManager: "informertest"})
 		require.NoError(t, err)
 	}
 }
@@ -201,7 +202,7 @@ func TestInvalidPathFailsTestWithFix(t *testing.T) {
 		"sites/web":           "write sites/NAMESPACE/web",
 		"nodes/default/a":     "write nodes/a",
 		"Ingress/default/web": "write ingresses",
-		"secerts/default/web": "write secrets",
+		"secrtes/default/web": "write secrets",
 		"widgets/default/web": "pass the CRD's file to Start",
 		"nodes/a":             "replace nodes with nodes.v1 or nodes.v1.example.com",
 	} {

@@ -71,7 +71,7 @@ func TestFeaturesCallTheAPIServerOnlyInFilesNamedAPI(t *testing.T) {
 }
 
 func TestShippedProgramsImportNoTestSupport(t *testing.T) {
-	notShipped := regexp.MustCompile(`^millrace/(examples|hack|test)/`)
+	notShipped := regexp.MustCompile(`^millrace/((examples|hack|test)/|informer/informertest$)`)
 	for _, p := range packages(t) {
 		if i := slices.IndexFunc(p.Imports, notShipped.MatchString); i >= 0 && !notShipped.MatchString(p.ImportPath) {
 			t.Errorf("%s imports %s", p.ImportPath, p.Imports[i])

@@ -8,7 +8,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,9 +21,6 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/structured-merge-diff/v7/fieldpath"
 )
-
-// builtInTypes knows the list and map types of the built-in kinds. Parsing their schema is slow, so it happens on first use.
-var builtInTypes = sync.OnceValue(func() managedfields.TypeConverter { return applyconfigurations.NewTypeConverter(scheme.Scheme) })
 
 func (w write) isApply() bool { return w.patchType == types.ApplyYAMLPatchType }
 
@@ -118,7 +114,7 @@ func fieldManager(w write) *managedfields.FieldManager {
 	var converter managedfields.TypeConverter
 	switch {
 	case r.builtIn():
-		converter = builtInTypes()
+		converter = applyconfigurations.NewTypeConverter(scheme.Scheme) // parses its schema only once
 	case r.crd != nil:
 		converter = r.crd.types
 	default:

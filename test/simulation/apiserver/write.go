@@ -11,8 +11,8 @@ import (
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apicontent "k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/api/validation"
-	pathvalidation "k8s.io/apimachinery/pkg/api/validation/path"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -255,7 +255,7 @@ func (r *Resource) validate(before *Object, u *unstructured.Unstructured, after 
 // validateName implements validation.ValidateNameFunc.
 func (r *Resource) validateName(name string, prefix bool) []string {
 	if r.rules.anyName {
-		return pathvalidation.ValidatePathSegmentName(name, prefix)
+		return apicontent.IsPathSegmentName(name)
 	}
 	return validation.NameIsDNSSubdomain(name, prefix)
 }

@@ -94,7 +94,9 @@ func model(ctx context.Context, t *testing.T, cfg apiserver.Config, play func(*c
 	}
 }
 
-func TestSimulatedAPIServerMatchesResponsesRecordedFromRealOne(t *testing.T) { compareScripts(t, false) }
+func TestSimulatedAPIServerMatchesResponsesRecordedFromRealOne(t *testing.T) {
+	compareScripts(t, false)
+}
 
 func TestFieldManagementChangesNoOtherResponse(t *testing.T) { compareScripts(t, true) }
 
