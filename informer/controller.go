@@ -2,7 +2,9 @@ package informer
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,11 +19,10 @@ import (
 
 // A Controller reconciles the objects of one informer. Create it with NewController.
 type Controller struct {
+	name    string // in the metrics
 	primary *stages
 	queue   *workqueue.Queue[types.NamespacedName]
-	// keyHasNamespace is nil until the first object of primary shows whether its kind is namespaced.
-	keyHasNamespace atomic.Pointer[bool]
-	retries         retries
+	retries retries
 
 	reconcile reconcile.Func
 	config    reconcile.PoolConfig
@@ -35,28 +36,33 @@ type Controller struct {
 func NewController[T any](
 	primary *Informer[T], fn func(context.Context, *T) (reconcile.Result, error), cfg reconcile.PoolConfig, filters ...predicate.Func,
 ) *Controller {
-	primary.group.mustNotHaveStarted("NewController")
+	g := primary.group
+	g.mustNotHaveStarted("NewController")
 	if cfg.Gate == nil {
 		cfg.Gate = reconcile.NewGate()
 	}
-	name := primary.cache.Name()
-	c := &Controller{primary: primary.stages, config: cfg}
-	c.queue = workqueue.New(workqueue.Config[types.NamespacedName]{Name: name, EndsBackoff: c.retries.endsBackoff})
+	c := &Controller{name: g.metricLabel("controller", strings.ToLower(primary.kind.Kind)), primary: primary.stages, config: cfg}
+	trace, watchQueue := g.metrics.Queue(c.name)
+	c.queue = workqueue.New(workqueue.Config[types.NamespacedName]{Name: primary.resource, EndsBackoff: c.retries.endsBackoff, Trace: trace})
+	watchQueue(c.queue)
 	c.reconcile = func(ctx context.Context, key types.NamespacedName) (reconcile.Result, error) {
 		return c.invoke(ctx, key, func(ctx context.Context) (reconcile.Result, error) {
 			object, found, err := primary.Get(key)
 			if !found {
 				cfg.Gate.Drop(key)
 			}
+			if errors.Is(err, ErrNotWatched) { // such as the owner of a child in a namespace that only the children's informer watches
+				return reconcile.Result{}, nil
+			}
 			if err != nil || !found {
 				return reconcile.Result{}, err
 			}
+			reconcileOf(ctx).uid = primary.metadata(&object).GetUID()
 			return fn(ctx, &object)
 		})
 	}
-	primary.Handle(c.learnScope)
-	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(name, c.queue)))
-	primary.group.controllers = append(primary.group.controllers, c)
+	primary.Handle(handler.When(predicate.And(filters...), handler.Enqueue(primary.resource, c.queue)))
+	g.controllers = append(g.controllers, c)
 	return c
 }
 
@@ -67,7 +73,7 @@ func (c *Controller) invoke(ctx context.Context, key types.NamespacedName, fn fu
 	wait := forOthersChange // stays if fn panics
 	defer func() {
 		if c.retries.finish(key, wait) {
-			c.queue.Add(key, workqueue.Cause{Source: c.primary.cache.Name(), Event: "retry"})
+			c.queue.Add(key, workqueue.Cause{Source: c.primary.resource, Event: "retry"})
 		}
 	}()
 	result, err := fn(context.WithValue(ctx, runningReconcileKey{}, current))
@@ -87,6 +93,7 @@ func (c *Controller) invoke(ctx context.Context, key types.NamespacedName, fn fu
 type runningReconcile struct {
 	controller *Controller
 	key        types.NamespacedName
+	uid        types.UID
 	objectGone atomic.Bool // a patch of the reconciled object returned NotFound
 }
 
@@ -98,26 +105,20 @@ func reconcileOf(ctx context.Context) *runningReconcile {
 	return current
 }
 
-func (c *Controller) learnScope(change indexer.Change) {
-	if c.keyHasNamespace.Load() == nil {
-		c.keyHasNamespace.Store(new(change.Key.Namespace != ""))
-	}
-}
-
 // Any is an *Informer of any type.
 type Any interface {
-	Indexer() *indexer.Indexer
+	Indexers() []*indexer.Indexer
 	Handle(func(indexer.Change))
 }
 
 // Owns enqueues an object when one of children that it owns has a change which passes all filters. It returns c. Call it
 // before [Group.Run].
 func (c *Controller) Owns(children Any, filters ...predicate.Func) *Controller {
-	source, owner := children.Indexer().Name(), c.primary.kind.GroupKind()
+	source, owner := children.Indexers()[0].Name(), c.primary.kind.GroupKind()
 	namespaced := handler.EnqueueOwner(source, owner, ordinaryQueue{c.queue})
 	clusterScoped := handler.EnqueueClusterOwner(source, owner, ordinaryQueue{c.queue})
 	children.Handle(handler.When(predicate.And(filters...), func(change indexer.Change) {
-		switch hasNamespace := c.keyHasNamespace.Load(); {
+		switch hasNamespace := c.primary.isNamespaced.Load(); {
 		case hasNamespace == nil: // No owner has been seen yet. Its own creation will enqueue it.
 		case *hasNamespace:
 			namespaced(change)
@@ -132,6 +133,15 @@ func (c *Controller) Owns(children Any, filters ...predicate.Func) *Controller {
 func (c *Controller) Queue() *workqueue.Queue[types.NamespacedName] { return c.queue }
 
 func (c *Controller) createPool(sources []reconcile.Source) {
+	g, fn := c.primary.group, c.reconcile
+	if g.election != nil {
+		fn = g.election.term.Guard(fn)
+	}
 	c.config.Sources = slices.Concat(c.config.Sources, sources)
-	c.pool = reconcile.NewPool(c.primary.cache.Name(), c.queue, c.reconcile, c.config)
+	if c.config.Workers <= 0 {
+		c.config.Workers = reconcile.DefaultWorkers
+	}
+	c.config.Trace = g.metrics.Pool(c.name, c.config.Workers).Then(c.config.Trace)
+	c.pool = reconcile.NewPool(c.primary.resource, c.queue, fn, c.config)
+	g.metrics.Alarms(c.name, c.pool)
 }

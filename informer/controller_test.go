@@ -56,10 +56,10 @@ func TestNextReconcileWaitsOnlyForWritesThatReachTheCache(t *testing.T) {
 				var start time.Time
 				created := false
 				createOnce := func(ctx context.Context, _ *corev1.ConfigMap) (reconcile.Result, error) {
-					_, found, err := secrets.Get(web)
+					_, found := secrets.Indexer().Object(web)
 					seen.add(fmt.Sprint(time.Since(start).Truncate(time.Second), " ", found))
 					if created {
-						return reconcile.Result{}, err
+						return reconcile.Result{}, nil
 					}
 					created = true
 					return reconcile.Result{Requeue: true}, secrets.CreateOrPatch(ctx, web, func(secret *corev1.Secret) error {

@@ -8,20 +8,22 @@ import (
 	"strings"
 )
 
-// An edit is what a change function did to one JSON value. before and after are the encodings of a Go value. They can
-// lack fields of stored, which is the value on the server, because the Go type does not declare them or the transform
-// stripped them.
+// An edit is what a change function did to one JSON value.
 type edit struct {
-	stored, before, after any
+	stored any // the value on the server
+	seen   any // stored, decoded into the Go type and encoded again; it lacks the fields that the type does not declare
+	// before and after encode the Go value. before equals seen, unless the transform has stripped fields, the server has
+	// changed what an earlier patch sent, or the caller has modified its copy.
+	before, after any
 
-	path  string        // such as ".spec.ports[0]", for errors
+	path  string        // such as ".spec.ports", for errors
 	value reflect.Value // the Go value that after encodes; invalid if it is unknown
 }
 
-// An editor applies edits to stored values.
+// An editor applies edits to stored values. It also records whether the result depends on more than the caller's copy.
 type editor struct {
-	// needsStored is set by an edit whose result depends on fields that only the stored value has.
-	needsStored bool
+	needsSeen   bool // it depends on fields that the Go type declares
+	needsStored bool // it also depends on fields that the Go type lacks
 }
 
 // apply returns the stored value with the edit applied. It does not modify the edit's values.
@@ -45,25 +47,54 @@ func (r *editor) applyToObject(e edit, after map[string]any) (map[string]any, er
 	for name := range names {
 		_, wasSet := before[name]
 		_, isSet := after[name]
-		if reflect.DeepEqual(before[name], after[name]) && (wasSet || stored[name] != nil) {
+		if wasSet == isSet && reflect.DeepEqual(before[name], after[name]) {
 			continue
 		}
-		field := edit{stored[name], before[name], after[name], e.path + "." + name, goField(e.value, name)}
-		var err error
-		if isSet {
-			result[name], err = r.apply(field)
-		} else if result[name], err = r.applyOmission(field); result[name] == nil {
-			delete(result, name)
+		field := edit{
+			stored: stored[name], seen: asObject(e.seen)[name], before: before[name], after: after[name],
+			path: e.path + "." + name, value: goField(e.value, name),
 		}
+		if !wasSet && isZeroField(e.value, field.value) { // the field only appears in the encoding because its struct does
+			r.needsSeen = true
+			if _, isStored := stored[name]; isStored {
+				continue
+			}
+		}
+		value, exists, err := r.applyToField(field, isSet)
 		if err != nil {
 			return nil, err
+		}
+		if result[name] = value; !exists {
+			delete(result, name)
 		}
 	}
 	return result, nil
 }
 
+// applyToField returns a field's new value, and whether the field exists. A nil pointer, map or slice removes the field.
+// In free-form JSON, such as a RawExtension, null is a value.
+func (r *editor) applyToField(e edit, isSet bool) (value any, exists bool, err error) {
+	isFreeForm := !e.value.IsValid() || e.value.Kind() == reflect.Interface
+	if e.after != nil || isSet && isFreeForm {
+		value, err = r.apply(e)
+		return value, true, err
+	}
+	if _, wasList := e.before.([]any); wasList {
+		_, err = r.applyToList(e, nil)
+		return nil, false, err
+	}
+	value, err = r.applyOmission(e)
+	return value, value != nil, err
+}
+
+// isZeroField reports whether parent is a struct, and its field has the zero value.
+func isZeroField(parent, field reflect.Value) bool {
+	return indirect(parent).Kind() == reflect.Struct && field.IsValid() && field.IsZero()
+}
+
 // applyOmission handles a field that the encoding no longer has. It returns nil if the field is removed. The tags omitzero and
-// omitempty also leave out a struct or a map that has only become empty, and such a field keeps what the change did not touch.
+// omitempty also leave out a struct or a map that has only become empty. Such a field keeps what the change did not touch,
+// and the zero values that it has set, such as false.
 func (r *editor) applyOmission(e edit) (remaining any, err error) {
 	var after map[string]any
 	switch {
@@ -79,26 +110,19 @@ func (r *editor) applyOmission(e edit) (remaining any, err error) {
 	}
 	r.needsStored = true
 	result, err := r.applyToObject(e, after)
-	if keepsAField(asObject(e.stored), result) {
+	if len(result) > 0 {
 		remaining = result
 	}
 	return remaining, err
-}
-
-// keepsAField reports whether any field of stored, at any depth, is unchanged in result.
-func keepsAField(stored, result map[string]any) bool {
-	for name, old := range stored {
-		if kept, ok := result[name]; ok && (reflect.DeepEqual(old, kept) || keepsAField(asObject(old), asObject(kept))) {
-			return true
-		}
-	}
-	return false
 }
 
 // goField returns the field or map element of parent that has this JSON name, or an invalid value.
 func goField(parent reflect.Value, name string) reflect.Value {
 	parent = indirect(parent)
 	if parent.Kind() == reflect.Map {
+		if keyType := parent.Type().Key(); keyType.Kind() == reflect.String {
+			return parent.MapIndex(reflect.ValueOf(name).Convert(keyType))
+		}
 		for key, element := range parent.Seq2() {
 			if fmt.Sprint(key) == name {
 				return element

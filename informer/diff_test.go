@@ -3,6 +3,7 @@ package informer_test
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -90,17 +91,17 @@ func TestPatchKeepsFieldsThatTheTypeLacks(t *testing.T) {
 		{"last field of a struct", `paused: true, x: 1`, `x: 1`, func(g *partialGadget) { g.Spec.Paused = false }},
 		{"nested struct", `scale: {min: 1, x: 1}`, `scale: {min: 0, x: 1}`, func(g *partialGadget) { g.Spec.Scale.Min = 0 }},
 		{"unchanged zero", `scale: {min: 0, max: 2}`, `scale: {min: 0, max: 0}`, func(g *partialGadget) { g.Spec.Scale.Max = 0 }},
-		{"whole struct", `scale: {min: 1, max: 2}, x: 1`, `x: 1`, func(g *partialGadget) { g.Spec.Scale = scale{} }},
+		{"whole struct", `scale: {min: 1, max: 2}, x: 1`, `scale: {min: 0, max: 0}, x: 1`, func(g *partialGadget) { g.Spec.Scale = scale{} }},
 		{"new struct", `scale: {x: 1}`, `scale: {min: 0, max: 2, x: 1}`, func(g *partialGadget) { g.Spec.Scale.Max = 2 }},
 		{"nil pointer", `count: {min: 1, x: 1}, x: 1`, `x: 1`, func(g *partialGadget) { g.Spec.Count = nil }},
 		{"nil map", `colors: {a: b}, x: 1`, `x: 1`, func(g *partialGadget) { g.Spec.Colors = nil }},
 		{"last key", `colors: {a: b}, x: 1`, `x: 1`, func(g *partialGadget) { delete(g.Spec.Colors, "a") }},
-		{"edited item", unnamed, `parts: [{image: i, x: 1}, {image: k, x: 2}]`, func(g *partialGadget) { g.Spec.Parts[1].Image = "k" }},
+		{"appended item", unnamed, `parts: [{image: i, x: 1}, {image: j, x: 2}, {}]`, func(g *partialGadget) { g.Spec.Parts = append(g.Spec.Parts, part{}) }},
 		{"removed item", unnamed, `parts: [{image: j, x: 2}]`, func(g *partialGadget) { g.Spec.Parts = g.Spec.Parts[1:] }},
-		{"rebuilt list", named, `parts: [{name: b, image: j, x: 2}, {name: c}, {name: a, x: 1}]`, func(g *partialGadget) {
-			g.Spec.Parts = []part{{Name: "b", Image: "j"}, {Name: "c"}, {Name: "a"}}
+		{"rebuilt list", named, `parts: [{name: c}, {name: a, image: i, x: 1}, {name: b, image: i, x: 2}]`, func(g *partialGadget) {
+			g.Spec.Parts = []part{{Name: "c"}, {Name: "a", Image: "i"}, {Name: "b", Image: "i"}}
 		}},
-		{"struct in an item", `parts: [{scale: {min: 1, x: 1}}]`, `parts: [{scale: {min: 0, x: 1}}]`, func(g *partialGadget) { g.Spec.Parts[0].Scale.Min = 0 }},
+		{"known item", `parts: [{name: a, x: 1}, {name: b}]`, `parts: [{name: a, x: 1}, {name: c}]`, func(g *partialGadget) { g.Spec.Parts[1].Name = "c" }},
 		{"replaced known item", `parts: [{name: a, image: ""}]`, `parts: [{name: c}]`, func(g *partialGadget) { g.Spec.Parts[0] = part{Name: "c"} }},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -141,13 +142,36 @@ func TestPatchKeepsFieldsThatTheTransformStripped(t *testing.T) {
 	})
 }
 
-func TestPatchFindsTheItemsOfAListThatWasSortedBefore(t *testing.T) {
+func TestPatchOfAListThatWasSortedBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		gadgets, stored := startGadgets(t, newCluster(t), `spec: {parts: [{image: j, x: 1}, {image: i, x: 2}]}`, nil)
+		gadgets, stored := startGadgets(t, newCluster(t), `spec: {parts: [{image: j}, {image: i}]}`, nil)
 		g := cached(t, gadgets)
-		g.Spec.Parts = []part{g.Spec.Parts[1], g.Spec.Parts[0], {Image: "new"}}
+		slices.Reverse(g.Spec.Parts)
 		require.NoError(t, gadgets.Patch(t.Context(), g, func() { g.Spec.Parts[0].Name = "first" }))
-		require.Equal(t, stored(), parseGadget(t, `spec: {parts: [{name: first, image: i, x: 2}, {image: j, x: 1}, {image: new}]}`))
+		require.Equal(t, stored(), parseGadget(t, `spec: {parts: [{name: first, image: i}, {image: j}]}`))
+	})
+}
+
+func TestPatchKeepsAStrippedFieldBesideTheOneThatItSets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		gadgets, stored := startGadgets(t, newCluster(t), `spec: {scale: {min: 1, max: 2}}`, transform.Cut(wire.Path{"spec"}))
+		g := cached(t, gadgets)
+		require.NoError(t, gadgets.Patch(t.Context(), g, func() { g.Spec.Scale.Max = 3 }))
+		require.Equal(t, stored(), parseGadget(t, `spec: {scale: {min: 1, max: 3}}`))
+	})
+}
+
+// A mutating webhook can add to what a patch sends. The caller's copy then has the new resourceVersion, but not the addition.
+func TestPatchDoesNotEraseAnItemThatItsCopyLacks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		widgets := c.startWidgets()
+		w := cached(t, widgets)
+		c.Apply("widgets/default/web", `metadata: {finalizers: [example.com/webhook]}`)
+		pass(time.Second)
+		w.ResourceVersion = cached(t, widgets).ResourceVersion
+		err := widgets.Patch(t.Context(), w, func() { w.Finalizers = append(w.Finalizers, "example.com/mine") })
+		require.Contains(t, fmt.Sprint(err), ".metadata.finalizers has items or fields on the server that the object lacks", "read the object again")
 	})
 }
 
@@ -156,6 +180,13 @@ func TestPatchThatCouldMixUpItemsIsRejected(t *testing.T) {
 		name, parts string
 		change      func([]part) []part
 	}{
+		{"same name", `{name: ci, image: i, x: admin}`, func([]part) []part { return []part{{Name: "ci", Image: "j"}} }},
+		{"reordered", `{image: i, x: 1}, {image: j, x: 2}`, func(parts []part) []part { return []part{parts[1], parts[0]} }},
+		{"reordered and edited", `{name: a, image: i, x: 1}, {name: a, image: j, x: 2}`, func([]part) []part {
+			return []part{{Name: "a", Image: "k"}, {Name: "a", Image: "l"}}
+		}},
+		{"edited into another item's value", `{image: j, x: 1}, {image: i}`, func([]part) []part { return []part{{Image: "k"}, {Image: "j"}} }},
+		{"unknown false field", `{name: a, enabled: false}`, func([]part) []part { return []part{{Name: "c"}} }},
 		{"replaced or renamed", `{name: a, x: 1}`, func([]part) []part { return []part{{Name: "c"}} }},
 		{"unknown empty field", `{name: a, emptyDir: {}}`, func([]part) []part { return []part{{Name: "c"}} }},
 		{"replaced without a name", `{image: i, scale: {min: 1}, x: 1}`, func([]part) []part { return []part{{Image: "j"}} }},
@@ -169,7 +200,7 @@ func TestPatchThatCouldMixUpItemsIsRejected(t *testing.T) {
 				gadgets, _ := startGadgets(t, c, "spec: {parts: ["+tc.parts+"]}", nil)
 				g := cached(t, gadgets)
 				err := gadgets.Patch(t.Context(), g, func() { g.Spec.Parts = tc.change(g.Spec.Parts) })
-				require.Contains(t, fmt.Sprint(err), ".spec.parts[", "has fields that the Go type lacks", "declare those fields")
+				require.Contains(t, fmt.Sprint(err), ".spec.parts[", "has fields that the Go type lacks", "use Apply")
 				require.Equal(t, c.writes.take(), "")
 			})
 		})
@@ -182,6 +213,6 @@ func TestPatchOfAListThatLacksAStoredItemIsRejected(t *testing.T) {
 		g := cached(t, gadgets)
 		g.Spec.Parts = g.Spec.Parts[:1]
 		err := gadgets.Patch(t.Context(), g, func() { g.Spec.Parts[0].Image = "i" })
-		require.Contains(t, fmt.Sprint(err), "the object lacks the stored item .spec.parts[1]")
+		require.Contains(t, fmt.Sprint(err), ".spec.parts has items or fields on the server that the object lacks")
 	})
 }

@@ -4,76 +4,105 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// applyToList returns the whole new list, because a merge patch cannot change one item. Each item that was in the list
-// before keeps its stored fields.
-func (r *editor) applyToList(e edit, after []any) ([]any, error) {
-	before, _ := e.before.([]any)
-	if len(after) == 0 || !slices.ContainsFunc(before, isComposite) {
-		return after, nil
+// A patch replaces a whole list, so it must carry over what the program cannot see. Only the API server knows a list's keys.
+// Here, an item is therefore known only by its whole value: an edited item cannot be told from a new one in its place.
+
+// applyToList returns the new list. An item that the change left as it was keeps its stored form.
+func (r *editor) applyToList(e edit, afterItems []any) ([]any, error) {
+	stored, _ := e.stored.([]any)
+	seenItems, _ := e.seen.([]any)
+	beforeItems, _ := e.before.([]any)
+	r.needsSeen = true
+	r.needsStored = r.needsStored || len(afterItems) > 0 && slices.ContainsFunc(beforeItems, isComposite)
+
+	seen, after := encodeEach(seenItems), encodeEach(afterItems)
+	if len(seen) != len(stored) || slices.Contains(partners(seen, encodeEach(beforeItems)), noPartner) {
+		return nil, fmt.Errorf("%s has items or fields on the server that the object lacks, and a patch would erase them; "+
+			"if the transform strips them, use Apply or ApplyStatus; otherwise read the object again", e.path)
 	}
-	r.needsStored = true
-	stored, err := storedItems(e, before)
-	if err != nil {
-		return nil, err
-	}
-	items := matchItems(before, after, reflect.DeepEqual)
-	result, slice := slices.Clone(after), indirect(e.value)
-	for _, i := range items.removed {
-		if items.isUncertain(i, stored) && (hasMoreFields(stored[i], before[i]) || hasUndeclaredFields(stored[i], slice)) {
-			return nil, fmt.Errorf("%s[%d] has fields that the Go type lacks, and it is unclear whether the change edits or removes that item; "+
-				"declare those fields, or make separate patches to edit, remove and add items", e.path, i)
+	change, result := compareLists(seen, after), slices.Clone(afterItems)
+	for i, place := range change.places {
+		if !change.isCertain(i) && hasHiddenFields(stored[i], seenItems[i], e.value) {
+			return nil, fmt.Errorf("%s[%d] has fields that the Go type lacks, and a patch cannot tell which item they belong to after this change; "+
+				"use Apply or ApplyStatus if the list has keys; otherwise declare those fields, or only add or only remove items in one patch", e.path, i)
 		}
-	}
-	for j, i := range items.origins {
-		if stored[i] == nil {
-			continue
-		}
-		item := edit{stored[i], before[i], after[j], fmt.Sprintf("%s[%d]", e.path, j), reflect.Value{}}
-		if slice.Kind() == reflect.Slice && j < slice.Len() {
-			item.value = slice.Index(j)
-		}
-		if result[j], err = r.apply(item); err != nil {
-			return nil, err
+		if place != noPartner {
+			result[place] = stored[i]
 		}
 	}
 	return result, nil
 }
 
-// storedItems returns the stored item, or nil, for each item of before. The caller may have sorted or extended its copy of the list.
-func storedItems(e edit, before []any) ([]any, error) {
-	stored, _ := e.stored.([]any)
-	m := matchItems(stored, before, agree)
-	if len(m.removed) > 0 {
-		return nil, fmt.Errorf("the object lacks the stored item %s[%d], which the patch would remove; "+
-			"read the object again, and remove items only in the function that you pass", e.path, m.removed[0])
-	}
-	items := make([]any, len(before))
-	for j, i := range m.origins {
-		items[j] = stored[i]
-	}
-	return items, nil
+// A listChange says what has become of a list's items.
+type listChange struct {
+	places []int // for each old item, its index in the new list, or noPartner
+
+	// mayHaveEdited is set if some items went and others came.
+	mayHaveEdited bool
+	// isShuffled is set if the items that remain differ in order or number. The program may then have exchanged the values of
+	// two items, or kept either of two that look alike.
+	isShuffled bool
 }
 
-// agree reports whether two values are equal in the fields that both have.
-func agree(a, b any) bool {
-	switch a := a.(type) {
-	case []any:
-		list, _ := b.([]any)
-		return slices.EqualFunc(a, list, agree)
-	case map[string]any:
-		for name, value := range a {
-			if other, ok := asObject(b)[name]; ok && !agree(value, other) {
-				return false
-			}
-		}
-		return asObject(b) != nil
-	default:
-		return a == b
+// compareLists compares two lists of encoded items.
+func compareLists(before, after []string) listChange {
+	oldKept, newKept := common(before, after), common(after, before)
+	return listChange{
+		places:        partners(before, after),
+		mayHaveEdited: len(oldKept) < len(before) && len(newKept) < len(after),
+		isShuffled:    !slices.Equal(oldKept, newKept),
 	}
+}
+
+// isCertain reports whether the old item i has surely been kept or removed. An edit can give an item the value that another
+// one had, so beside an edit, only an item that is still in its place is certain.
+func (c listChange) isCertain(i int) bool {
+	return !c.isShuffled && (!c.mayHaveEdited || c.places[i] == i)
+}
+
+const noPartner = -1
+
+// partners returns, for each item, the index of an equal one in others, or noPartner. Equal items are paired in order.
+func partners(items, others []string) []int {
+	free := map[string][]int{}
+	for j, other := range others {
+		free[other] = append(free[other], j)
+	}
+	indexes := make([]int, len(items))
+	for i, item := range items {
+		indexes[i] = noPartner
+		if candidates := free[item]; len(candidates) > 0 {
+			indexes[i], free[item] = candidates[0], candidates[1:]
+		}
+	}
+	return indexes
+}
+
+// common returns the items that also occur in others.
+func common(items, others []string) (found []string) {
+	occurs := sets.New(others...)
+	for _, item := range items {
+		if occurs.Has(item) {
+			found = append(found, item)
+		}
+	}
+	return found
+}
+
+func encodeEach(items []any) []string {
+	encoded := make([]string, len(items))
+	for i, item := range items {
+		raw, _ := json.Marshal(item) //nolint:errchkjson // the item was decoded from JSON
+		encoded[i] = string(raw)
+	}
+	return encoded
 }
 
 func isComposite(value any) bool {
@@ -81,21 +110,44 @@ func isComposite(value any) bool {
 	return isList || asObject(value) != nil
 }
 
-// hasMoreFields reports whether stored has a field, at any depth, that seen lacks. It ignores the values that omitempty leaves out.
-func hasMoreFields(stored, seen any) bool {
-	switch stored := stored.(type) {
-	case []any:
-		list, _ := seen.([]any)
-		return !slices.EqualFunc(stored, list, func(s, v any) bool { return !hasMoreFields(s, v) })
-	case map[string]any:
-		for name, value := range stored {
-			if hasMoreFields(value, asObject(seen)[name]) {
-				return true
-			}
+// hasHiddenFields reports whether a stored item of slice has fields that the program cannot see. The encoding of the Go value
+// also lacks a declared field that is empty, such as false with the tag omitempty. Only the Go type tells the two apart.
+func hasHiddenFields(stored, seen any, slice reflect.Value) bool {
+	missing := missingValues(nil, stored, seen)
+	return len(missing) > 0 && (slices.ContainsFunc(missing, isNotEmpty) || hasUndeclaredFields(stored, indirect(slice)))
+}
+
+// missingValues appends the values in stored, at any depth, that seen has no place for. Two spellings of a value, such as 1h
+// and 1h0m0s, count as the same.
+func missingValues(missing []any, stored, seen any) []any {
+	if list, ok := stored.([]any); ok {
+		seenList, _ := seen.([]any)
+		if len(seenList) != len(list) {
+			return append(missing, list)
 		}
-		return false
+		for i := range list {
+			missing = missingValues(missing, list[i], seenList[i])
+		}
+	}
+	for name, value := range asObject(stored) {
+		if seenValue, ok := asObject(seen)[name]; ok {
+			missing = missingValues(missing, value, seenValue)
+		} else {
+			missing = append(missing, value)
+		}
+	}
+	return missing
+}
+
+// isNotEmpty reports whether omitempty and omitzero would keep a value.
+func isNotEmpty(value any) bool {
+	switch value := value.(type) {
+	case []any:
+		return len(value) > 0
+	case map[string]any:
+		return slices.ContainsFunc(slices.Collect(maps.Values(value)), isNotEmpty)
 	default:
-		return seen == nil && !slices.Contains([]any{nil, false, "", json.Number("0")}, stored)
+		return !slices.Contains([]any{nil, false, "", json.Number("0")}, value)
 	}
 }
 
@@ -108,80 +160,4 @@ func hasUndeclaredFields(item any, slice reflect.Value) bool {
 	decoder := json.NewDecoder(bytes.NewReader(raw))
 	decoder.DisallowUnknownFields()
 	return decoder.Decode(reflect.New(slice.Type().Elem()).Interface()) != nil
-}
-
-// An itemMatching pairs the items of a changed list with those that it had before.
-type itemMatching struct {
-	before, after []any
-
-	origins        map[int]int // from an index in after to one in before
-	removed, added []int       // the indexes in before and in after that have no partner
-}
-
-// matchItems pairs equal items, then items with the same name or type, and then items without either that were edited in place.
-func matchItems(before, after []any, equal func(old, item any) bool) *itemMatching {
-	m := &itemMatching{before: before, after: after, origins: map[int]int{}}
-	for i := range before {
-		m.removed = append(m.removed, i)
-	}
-	for j := range after {
-		m.added = append(m.added, j)
-	}
-	for _, same := range []func(old, item any) bool{equal, sameID} {
-		m.pair(func(i, j int) bool { return i == j && same(before[i], after[j]) }) // items that look alike keep their places
-		m.pair(func(i, j int) bool { return same(before[i], after[j]) })
-	}
-	if slices.Equal(m.removed, m.added) {
-		m.pair(func(i, j int) bool {
-			return i == j && (idOf(before[i]) == "" || idOf(after[j]) == "") && !differInEveryField(before[i], after[j])
-		})
-	}
-	return m
-}
-
-// pair gives each added item the first removed item that matches.
-func (m *itemMatching) pair(matches func(i, j int) bool) {
-	m.added = slices.DeleteFunc(m.added, func(j int) bool {
-		at := slices.IndexFunc(m.removed, func(i int) bool { return matches(i, j) })
-		if at >= 0 {
-			m.origins[j] = m.removed[at]
-			m.removed = slices.Delete(m.removed, at, at+1)
-		}
-		return at >= 0
-	})
-}
-
-// isUncertain reports whether the change may not have removed item i. It may have edited or renamed the item, or removed
-// another one that the Go type cannot tell from it.
-func (m *itemMatching) isUncertain(i int, stored []any) bool {
-	old := m.before[i]
-	for j, twin := range m.origins {
-		edited := !reflect.DeepEqual(m.before[twin], m.after[j])
-		if reflect.DeepEqual(old, m.before[twin]) && !reflect.DeepEqual(stored[i], stored[twin]) || edited && sameID(old, m.before[twin]) {
-			return true
-		}
-	}
-	return slices.Contains(m.added, i) || len(m.added) > 0 && idOf(old) == ""
-}
-
-// differInEveryField reports whether an item with several fields has kept none of them. It may then be another item, not an edited one.
-func differInEveryField(old, item any) bool {
-	for name, value := range asObject(old) {
-		if reflect.DeepEqual(value, asObject(item)[name]) {
-			return false
-		}
-	}
-	return len(asObject(old)) > 1
-}
-
-func sameID(a, b any) bool { return idOf(a) != "" && idOf(a) == idOf(b) }
-
-// idOf returns the item's name or type, by which most Kubernetes lists identify an item, or "".
-func idOf(item any) string {
-	for _, key := range []string{"name", "type"} {
-		if id, _ := asObject(item)[key].(string); id != "" {
-			return id
-		}
-	}
-	return ""
 }

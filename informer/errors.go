@@ -12,15 +12,22 @@ import (
 
 const checkPath = "check that the resource exists, and that the key has a namespace only if the kind is namespaced"
 
-func explainPatchError(err error, subresource []string) error {
+func explainWriteError(err error, subresource []string) error {
 	switch {
 	case apierrors.HasStatusCause(err, metav1.CauseTypeFieldValueRequired):
-		return fmt.Errorf("%w; a patch omits a field that keeps its zero value, so make such a field a pointer", err)
+		return fmt.Errorf("%w; a zero value is not always sent, so to set one, make the field a pointer", err)
 	case apierrors.IsNotFound(err) && subresource != nil:
-		return fmt.Errorf("%w; if the object exists, its kind has no status subresource; use Patch, or enable it in the CRD", err)
+		return fmt.Errorf("%w; if the object exists, its kind has no status subresource; use Apply or Patch, or enable it in the CRD", err)
 	default:
 		return err
 	}
+}
+
+func explainApplyError(err error, subresource []string) error {
+	if apierrors.IsNotFound(err) && subresource == nil {
+		return fmt.Errorf("%w; %s", err, checkPath)
+	}
+	return explainWriteError(err, subresource)
 }
 
 func (s *stages) explainCreateError(err error, object metav1.Object) error {

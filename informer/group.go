@@ -7,12 +7,15 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"millrace/internal/controller/probes"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/reconcile"
 )
 
@@ -22,6 +25,12 @@ type Group struct {
 	httpClient *http.Client
 	configErr  error // if set, config and httpClient are unusable
 
+	metrics      *stagemetrics.Registry
+	metricLabels map[string]int        // how many informers or controllers have asked for each label
+	registerer   prometheus.Registerer // set by RegisterMetrics
+	address      string                // set by Serve
+	election     *election             // set by ElectLeader
+
 	informers   []*stages
 	controllers []*Controller
 	started     atomic.Bool // once true, the slices above do not change, and each controller has its pool
@@ -30,16 +39,20 @@ type Group struct {
 // NewGroup returns an empty Group. If config is nil, it uses the files in $KUBECONFIG, or ~/.kube/config, or the pod's
 // service account. [Group.Run] returns any error in the configuration.
 func NewGroup(config *rest.Config) *Group {
-	g := &Group{}
+	g := &Group{metrics: stagemetrics.New(), metricLabels: map[string]int{}}
 	if err := g.connect(config); err != nil {
 		g.configErr = fmt.Errorf("configure the API client: %w", err)
 	}
 	return g
 }
 
+func defaultKubeconfig() clientcmd.ClientConfig {
+	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(clientcmd.NewDefaultClientConfigLoadingRules(), nil)
+}
+
 func (g *Group) connect(config *rest.Config) (err error) {
 	if config == nil {
-		config, err = clientcmd.NewNonInteractiveDeferredLoadingClientConfig(clientcmd.NewDefaultClientConfigLoadingRules(), nil).ClientConfig()
+		config, err = defaultKubeconfig().ClientConfig()
 	}
 	if clientcmd.IsEmptyConfig(err) {
 		return errors.New("no cluster is configured; set KUBECONFIG to a kubeconfig file, or run in a pod")
@@ -53,6 +66,7 @@ func (g *Group) connect(config *rest.Config) (err error) {
 	if g.config.UserAgent == "" {
 		g.config.UserAgent = rest.DefaultKubernetesUserAgent()
 	}
+	g.config.Wrap(g.metrics.Transport())
 	g.httpClient, err = rest.HTTPClientFor(g.config)
 	return err
 }
@@ -77,32 +91,39 @@ func (g *Group) mustNotHaveStarted(function string) {
 
 // Run runs the informers and controllers until ctx is done, and then lets running reconciles finish. Call it once.
 //
-// It retries server and network errors, such as a missing permission or CRD. It returns an error for an invalid
-// configuration, and for the reasons of [reconcile.Pool.Run].
+// It retries server and network errors. It returns an error for an invalid configuration, if an initial list still fails after
+// Config.SyncTimeout, if it loses the Lease of [Group.ElectLeader], and for the reasons of [reconcile.Pool.Run].
 func (g *Group) Run(ctx context.Context) error {
 	g.mustNotHaveStarted("Group.Run")
 	if g.configErr != nil {
 		return g.configErr
 	}
-	sources := make([]reconcile.Source, len(g.informers))
-	for i, s := range g.informers {
+	var sources []reconcile.Source
+	for _, s := range g.informers {
 		if s.err != nil {
 			return s.err
 		}
-		sources[i] = reconcile.Source{Name: s.cache.Name(), Synced: s.cache.Synced(), LastError: s.reflector.LastError}
+		for _, p := range s.pipelines {
+			sources = append(sources, reconcile.Source{Name: p.String(), Synced: p.cache.Synced(), LastError: p.reflector.LastError})
+		}
 	}
 	for _, c := range g.controllers {
 		c.createPool(sources)
 	}
 	g.started.Store(true)
+	return g.whileServing(ctx, func(ctx context.Context) error { return g.whileLeading(ctx, g.runStages) })
+}
 
+func (g *Group) runStages(ctx context.Context) error {
 	// The caches outlive ctx, because reconciles that are finishing still read them.
 	cacheCtx, stopCaches := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCaches()
 	all, ctx := errgroup.WithContext(ctx)
 	for _, s := range g.informers {
-		all.Go(func() error { return s.reflector.Run(cacheCtx) })
-		all.Go(func() error { return s.cache.Run(cacheCtx, s.deltas, s.handlers...) })
+		for _, p := range s.pipelines {
+			all.Go(func() error { return p.runReflector(cacheCtx) })
+			all.Go(func() error { return p.cache.Run(cacheCtx, p.deltas, s.handle) })
+		}
 	}
 	all.Go(func() error {
 		defer stopCaches()
@@ -116,7 +137,8 @@ func (g *Group) Run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// Ready is a readiness check. It returns an error until Run has synced every cache.
+// Ready is a readiness check. It returns an error until Run has synced every cache. With [Group.ElectLeader], that happens
+// only on the leader.
 func (g *Group) Ready() error {
 	if !g.started.Load() {
 		return errors.New("the informers have not started")
@@ -128,7 +150,7 @@ func (g *Group) Ready() error {
 	return errors.Join(errs...)
 }
 
-// Stuck is a liveness check. It returns an error if a reflector or a worker is blocked, so that only a restart helps.
+// Stuck is a liveness check. It returns an error if a reflector, a handler or a worker is blocked, so that only a restart helps.
 // An unavailable API server does not cause an error.
 func (g *Group) Stuck() error {
 	if !g.started.Load() {
@@ -136,7 +158,9 @@ func (g *Group) Stuck() error {
 	}
 	var errs []error
 	for _, s := range g.informers {
-		errs = append(errs, s.reflector.Stuck())
+		for _, p := range s.pipelines {
+			errs = append(errs, probes.InformerStuck(p.reflector, p.deltas, p.String()))
+		}
 	}
 	for _, c := range g.controllers {
 		errs = append(errs, c.pool.Stuck())

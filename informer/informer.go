@@ -7,18 +7,20 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
-	"millrace/fifo"
 	"millrace/indexer"
+	"millrace/internal/controller/stagemetrics"
 	"millrace/reflector"
 	"millrace/transform"
 	"millrace/wire"
@@ -28,12 +30,19 @@ import (
 type Config struct {
 	// Resource is the resource to watch. It is required unless the Go type is a built-in kind from k8s.io/api.
 	Resource schema.GroupVersionResource
-	// Reflector sets the namespace, selectors, facets and resync period. Its Kind defaults to the name of the Go type,
-	// and its Format defaults to protobuf for a built-in kind.
+	// Namespaces limits the informer to these namespaces. It opens a watch for each, so a Role in each is enough.
+	Namespaces []string
+	// Reflector sets the selectors, facets and resync period. Its Kind defaults to the name of the Go type,
+	// and its Format defaults to protobuf for a built-in kind. Its Namespace is the same as one entry in Namespaces.
 	Reflector reflector.Config
 	// Transform rewrites each object before it is cached. Default: transform.Default().
 	Transform transform.Func
+	// SyncTimeout is how long a failing initial list is retried. The next failure then ends [Group.Run]. A list that is only
+	// slow is not limited. Negative retries without end. Default: 2 minutes, in which an installation can add a CRD or a Role.
+	SyncTimeout time.Duration
 }
+
+const defaultSyncTimeout = 2 * time.Minute
 
 // An Informer caches the objects of one resource, and reads and writes them as T. Create it with New.
 type Informer[T any] struct {
@@ -44,19 +53,21 @@ type Informer[T any] struct {
 
 // stages is the part of an Informer that does not depend on its Go type.
 type stages struct {
-	group    *Group
-	kind     schema.GroupVersionKind
-	config   reflector.Config
-	selector labels.Selector // config.LabelSelector, parsed
-	err      error           // an error in the configuration; if set, client and reflector are unusable
+	group     *Group
+	kind      schema.GroupVersionKind
+	resource  string // the plural name
+	selectors selectors
+	err       error // an error in the configuration; if set, client and the reflectors are unusable
 
 	hasDefaultTransform bool // cached objects lack only metadata that no patch removes
+	// isNamespaced is nil until the configuration or the first object shows whether the kind has namespaces.
+	isNamespaced atomic.Pointer[bool]
 
 	client    rest.Interface
-	reflector *reflector.Reflector
-	deltas    *fifo.FIFO
-	cache     *indexer.Indexer
-	handlers  []func(indexer.Change)
+	pipelines []*pipeline // one for each watched namespace, in order, or one for all namespaces
+
+	handlerTurn sync.Mutex // held while the handlers run, so that the pipelines never call them concurrently
+	handlers    []func(indexer.Change)
 }
 
 // New adds an informer for T to g, as in New[corev1.Pod](g, Config{}). T is a struct that embeds metav1.ObjectMeta.
@@ -67,23 +78,29 @@ func New[T any, P interface {
 }](g *Group, cfg Config) *Informer[T] {
 	g.mustNotHaveStarted("New")
 	s := &stages{group: g, hasDefaultTransform: cfg.Transform == nil}
-	cfg, err := cfg.withDefaults(P(new(T)))
-	if err == nil {
-		s.client, err = g.clientFor(cfg.Resource.GroupVersion())
-	}
-	if err == nil {
-		if s.selector, err = labels.Parse(cfg.Reflector.LabelSelector); err != nil {
-			err = fmt.Errorf("correct Config.Reflector.LabelSelector: %w", err)
-		}
-	}
-	if err != nil {
+	cfg, configErr := cfg.withDefaults(P(new(T)))
+	s.kind, s.resource = cfg.Resource.GroupVersion().WithKind(cfg.Reflector.Kind), cfg.Resource.Resource
+
+	var clientErr, selectorErr error
+	s.client, clientErr = g.clientFor(cfg.Resource.GroupVersion())
+	s.selectors, selectorErr = parseSelectors(cfg.Reflector)
+	namespaces, namespaceErr := cfg.namespaces()
+	if err := cmp.Or(configErr, clientErr, selectorErr, namespaceErr); err != nil {
 		s.err = fmt.Errorf("informer for %s: %w", reflect.TypeFor[T](), err)
 	}
-	s.kind, s.config = cfg.Resource.GroupVersion().WithKind(cfg.Reflector.Kind), cfg.Reflector
 
-	s.cache = indexer.New(cfg.Resource.Resource)
-	s.deltas = fifo.New(s.cache, fifo.Config{Transform: cfg.Transform})
-	s.reflector = reflector.New(s.client, cfg.Resource.Resource, s.deltas, cfg.Reflector)
+	if namespaces[0] != metav1.NamespaceAll {
+		s.isNamespaced.Store(new(true))
+	}
+
+	metrics := g.metrics.Chain(g.metricLabel("resource", s.resource))
+	parts := make([]stagemetrics.Stages, len(namespaces))
+	for n, namespace := range namespaces {
+		p := newPipeline(s.client, cfg, namespace, metrics)
+		s.pipelines = append(s.pipelines, p)
+		parts[n] = stagemetrics.Stages{Reflector: p.reflector, FIFO: p.deltas, Indexer: p.cache}
+	}
+	metrics.Watch(parts...)
 	g.informers = append(g.informers, s)
 	return &Informer[T]{s, func(o *T) metav1.Object { return P(o) }}
 }
@@ -93,11 +110,12 @@ func (c Config) withDefaults(object metav1.Object) (Config, error) {
 	if c.Transform == nil {
 		c.Transform = transform.Default()
 	}
+	c.SyncTimeout = cmp.Or(c.SyncTimeout, defaultSyncTimeout)
 	kind, builtIn := builtInKind(object)
 	if !builtIn {
 		c.Reflector.Kind = cmp.Or(c.Reflector.Kind, reflect.TypeOf(object).Elem().Name())
 		if c.Resource.Version == "" || c.Resource.Resource == "" {
-			return c, errors.New("the type is not a built-in kind; set the group, version and plural name in Config.Resource")
+			return c, errors.New("the type is not a built-in kind, so set the group, the version and the plural name in Config.Resource")
 		}
 		// Without the tag, every object would decode with empty metadata and no error.
 		if err := json.Unmarshal([]byte(`{"kind":"Any","metadata":{"name":"a"}}`), object); err != nil || object.GetName() == "" {
@@ -132,57 +150,39 @@ func builtInKind(object any) (kind schema.GroupVersionKind, ok bool) {
 func (i *Informer[T]) Kind() schema.GroupVersionKind { return i.kind }
 
 // Indexer returns the untyped cache, for its statistics, a Packer, or reads that need no decoding.
-func (i *Informer[T]) Indexer() *indexer.Indexer { return i.cache }
+// It panics if the informer watches several namespaces; use Indexers then.
+func (i *Informer[T]) Indexer() *indexer.Indexer {
+	if len(i.pipelines) > 1 {
+		panic("informer: the informer for " + i.kind.Kind + " has a cache for each of its namespaces; call Indexers instead of Indexer")
+	}
+	return i.pipelines[0].cache
+}
 
-// Handle adds a handler, which receives every change and must not block. Call it before [Group.Run].
+// Indexers returns the untyped caches: one for each entry of Config.Namespaces, or else only one.
+func (i *Informer[T]) Indexers() []*indexer.Indexer {
+	caches := make([]*indexer.Indexer, len(i.pipelines))
+	for n, p := range i.pipelines {
+		caches[n] = p.cache
+	}
+	return caches
+}
+
+// Handle adds a handler, which receives every change, one at a time, and must not block. Call it before [Group.Run].
 func (i *Informer[T]) Handle(handle func(indexer.Change)) {
 	i.group.mustNotHaveStarted("Handle or Owns")
 	i.handlers = append(i.handlers, handle)
 }
 
-// Get returns a copy of a cached object, and whether it exists. Like every read from the cache, it fails until the
-// cache has synced, because an object that is not listed yet would look deleted.
-func (i *Informer[T]) Get(key types.NamespacedName) (object T, found bool, err error) {
-	if err := i.checkSynced(); err != nil {
-		return object, false, err
+// handle passes a change in any of the caches to every handler.
+func (s *stages) handle(change indexer.Change) {
+	s.handlerTurn.Lock()
+	defer s.handlerTurn.Unlock()
+	if s.isNamespaced.Load() == nil {
+		s.isNamespaced.Store(new(change.Key.Namespace != ""))
 	}
-	return indexer.Read[T](i.cache).Get(key)
-}
-
-// List returns copies of the cached objects in a namespace, or in all namespaces if it is empty. See [indexer.Reader.List].
-func (i *Informer[T]) List(namespace string) ([]T, error) {
-	if err := i.checkSynced(); err != nil {
-		return nil, err
+	for _, handle := range s.handlers {
+		handle(change)
 	}
-	return indexer.Read[T](i.cache).List(namespace)
-}
-
-// AddIndex adds an index as [indexer.AddIndex] does, and returns a function that lists the objects under one value.
-func AddIndex[T any, V comparable](i *Informer[T], name string, values func(o *wire.Object, add func(V))) func(V) ([]T, error) {
-	index := indexer.AddIndex(i.cache, name, values)
-	return func(value V) ([]T, error) {
-		if err := i.checkSynced(); err != nil {
-			return nil, err
-		}
-		return indexer.ReadIndex[T](index, value)
-	}
-}
-
-// ErrNotSynced is wrapped by the error of a read from a cache that has not synced. Handlers run during the initial lists,
-// so their reads can get it. They may ignore it, because every object is reconciled once all caches have synced.
-var ErrNotSynced = errors.New("has not synced")
-
-func (s *stages) checkSynced() error {
-	select {
-	case <-s.cache.Synced():
-		return nil
-	default:
-	}
-	hint := "call Group.Run, and wait until Group.Ready returns nil"
-	if s.group.started.Load() {
-		hint = "its initial list is in progress; a handler may ignore this error, and other code must wait until Group.Ready returns nil"
-	}
-	return fmt.Errorf("the cache of %s %w: %w", s.kind.Kind, ErrNotSynced, cmp.Or(s.err, s.reflector.LastError(), errors.New(hint)))
 }
 
 // Key returns an object's namespace and name.

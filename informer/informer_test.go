@@ -61,7 +61,7 @@ func TestRunRejectsAnInvalidInformer(t *testing.T) {
 		"informer for v1.Pod: wrong kind: the type belongs to pods in v1": func(g *informer.Group) {
 			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{Kind: "Secret"}})
 		},
-		"informer_test.Widget: the type is not a built-in kind; set the group, version and plural name in Config.Resource": func(g *informer.Group) {
+		"Widget: the type is not a built-in kind, so set the group, the version and the plural name in Config.Resource": func(g *informer.Group) {
 			informer.New[Widget](g, informer.Config{})
 		},
 		`wrong kind: Config.Kind is "Gadget", but the resource has kind "Widget"`: func(g *informer.Group) {
@@ -73,6 +73,20 @@ func TestRunRejectsAnInvalidInformer(t *testing.T) {
 		"informer for v1.Pod: correct Config.Reflector.LabelSelector: ": func(g *informer.Group) {
 			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{LabelSelector: "a in"}})
 		},
+		"informer for v1.Pod: correct Config.Reflector.FieldSelector: ": func(g *informer.Group) {
+			informer.New[corev1.Pod](g, informer.Config{Reflector: reflector.Config{FieldSelector: "a"}})
+		},
+		`Config.Namespaces has "a,b", which is not the name of a namespace; give each name its own entry`: func(g *informer.Group) {
+			informer.New[corev1.Pod](g, informer.Config{Namespaces: []string{"a,b"}})
+		},
+		`Config.Namespaces has "", which is not the name of a namespace`: func(g *informer.Group) {
+			informer.New[corev1.Pod](g, informer.Config{Namespaces: []string{"a", ""}})
+		},
+		`move "b" from Config.Reflector.Namespace to Config.Namespaces`: func(g *informer.Group) {
+			informer.New[corev1.Pod](g, informer.Config{Namespaces: []string{"a"}, Reflector: reflector.Config{Namespace: "b"}})
+		},
+		`ElectLeader: "My Lease" cannot be the name of a Lease`: func(g *informer.Group) { g.ElectLeader("default", "My Lease") },
+		"pass a free address, such as :8080, to Group.Serve":    func(g *informer.Group) { g.Serve("8080") },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t)
@@ -150,7 +164,7 @@ func TestNothingReadsACacheThatHasNotSynced(t *testing.T) {
 		allow := c.Forbid("/secrets$")
 		var reconciled recorder
 		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), recordKey[corev1.ConfigMap](&reconciled), reconcile.PoolConfig{})
-		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{SyncTimeout: -1})
 		byOwner := informer.AddIndex(secrets, "owner", indexer.OwnerUID)
 		_, _, err := secrets.Get(web)
 		require.Equal(t, fmt.Sprint(err), "the cache of Secret has not synced: call Group.Run, and wait until Group.Ready returns nil")
@@ -170,6 +184,54 @@ func TestNothingReadsACacheThatHasNotSynced(t *testing.T) {
 		pass(2 * time.Minute)
 		require.NoError(t, c.group.Ready())
 		require.Equal(t, reconciled.take(), "default/web")
+	})
+}
+
+func TestSyncThatKeepsFailingEndsRunWithItsCause(t *testing.T) {
+	for name, tc := range map[string]struct {
+		add  func(*informer.Group)
+		want []string
+	}{
+		"missing permission": {
+			func(g *informer.Group) {
+				informer.New[corev1.Secret](g, informer.Config{Namespaces: []string{"default", "ci"}})
+			},
+			[]string{"the cache of secrets in ci has not synced after 2m0s", "no RBAC rule", "grant the RBAC verbs list and watch"},
+		},
+		"missing CRD, with a controller": {
+			func(g *informer.Group) {
+				widgets := informer.New[Widget](g, informer.Config{Resource: widgetResource.GroupVersion().WithResource("widget")})
+				informer.NewController(widgets, nil, reconcile.PoolConfig{})
+			},
+			[]string{"the cache of widget has not synced after 2m0s", "could not find the requested resource", "install the CRD"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, start := newCluster(t), time.Now()
+				c.Forbid("/ci/secrets$")
+				tc.add(c.group)
+				err := c.group.Run(t.Context())
+				require.Contains(t, fmt.Sprint(err), tc.want...)
+				if took := time.Since(start); !errors.Is(err, informer.ErrNotSynced) || took < 2*time.Minute || took > 3*time.Minute {
+					t.Errorf("Run returned %v after %v, want ErrNotSynced after two to three minutes", err, took)
+				}
+			})
+		})
+	}
+}
+
+func TestOutageAfterTheSyncDoesNotEndRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		c.start()
+		allow := c.Forbid("/secrets$")
+		pass(time.Hour)
+		c.Apply("secrets/default/web", `{}`)
+		allow()
+		pass(2 * time.Minute)
+		require.Equal(t, cached(t, secrets).Name, "web")
 	})
 }
 

@@ -2,46 +2,116 @@ package informer
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"maps"
-	"net/http"
 	"reflect"
+	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-
-	"millrace/reconcile/call"
-	"millrace/wire"
 )
 
-// patchFor returns the JSON merge patch for a change to object, which had the fields before.
-// It calls readStored only if the change has edited a list of objects, or emptied a struct or a map.
-func patchFor(object any, before map[string]any, readStored func() (map[string]any, error)) (map[string]any, error) {
+// A patch is the body of a request. A nil body means that nothing has changed.
+type patch struct {
+	format types.PatchType
+	body   any
+}
+
+// A storedReader returns the fields of the object on the server, and those that the Go type sees of them. See edit.
+type storedReader func(storedNeed) (stored, seen map[string]any, err error)
+
+// A storedNeed says how complete the stored fields must be.
+type storedNeed int
+
+const (
+	declaredFields storedNeed = iota // those that the Go type declares
+	contentFields                    // all but the metadata that the default transform strips
+	allFields
+)
+
+// patchFor returns the patch for a change to object, which had the fields before. The server rejects the patch if the object's
+// resourceVersion has changed. patchFor calls readStored only if the result depends on it, as for a list.
+func patchFor(object any, before map[string]any, readStored storedReader) (patch, error) {
 	after, err := fieldsOf(object)
 	if err != nil {
-		return nil, err
+		return patch{}, err
 	}
 	// Remove annotations one by one. Removing the whole map would also erase those that the transform stripped.
 	before, after = withAnnotations(before), withAnnotations(after)
+	version := asObject(before["metadata"])["resourceVersion"]
 
 	var r editor
-	changed, err := r.applyToObject(edit{before, before, after, "", reflect.ValueOf(object)}, after)
-	if err != nil || !r.needsStored {
-		return mergePatch(before, changed), err
-	}
-	stored, err := readStored()
+	e := edit{stored: before, seen: before, before: before, after: after, value: reflect.ValueOf(object)}
+	changed, err := r.applyToObject(e, after)
 	if err != nil {
-		return nil, err
+		return patch{}, err
+	}
+	_, losesNull := mergePatch(before, changed)
+	need := declaredFields
+	switch {
+	case !r.needsStored && !losesNull && !r.needsSeen:
+		return patchBetween(before, changed, version), nil
+	case !r.needsStored && !losesNull:
+	case reflect.DeepEqual(before["metadata"], after["metadata"]):
+		need = contentFields
+	default:
+		need = allFields // a JSON patch would replace the whole metadata
+	}
+	stored, seen, err := readStored(need)
+	if err != nil {
+		return patch{}, err
 	}
 	stored = withAnnotations(stored)
-	changed, err = r.applyToObject(edit{stored, before, after, "", reflect.ValueOf(object)}, after)
-	return mergePatch(stored, changed), err
+	e.stored, e.seen = stored, seen
+	if changed, err = r.applyToObject(e, after); err != nil {
+		return patch{}, err
+	}
+	return patchBetween(stored, changed, version), nil
+}
+
+// patchBetween returns a merge patch, unless a null has to be stored. A merge patch would take that for a removal.
+func patchBetween(stored, changed map[string]any, version any) patch {
+	fields, losesNull := mergePatch(stored, changed)
+	if len(fields) == 0 {
+		return patch{}
+	}
+	if !losesNull {
+		child(fields, "metadata")["resourceVersion"] = version
+		return patch{types.MergePatchType, fields}
+	}
+	// Set whole top-level fields. That works on any version of the object, so a stale one fails with a conflict.
+	operations := make([]map[string]any, 0, len(fields)+1)
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		operations = append(operations, map[string]any{"op": "add", "path": "/" + name, "value": changed[name]})
+	}
+	return patch{types.JSONPatchType, append(operations, map[string]any{"op": "add", "path": "/metadata/resourceVersion", "value": version})}
+}
+
+// mergePatch returns the JSON merge patch (RFC 7386) between two objects, and whether it fails to store a null of after.
+func mergePatch(before, after map[string]any) (fields map[string]any, losesNull bool) {
+	fields = map[string]any{}
+	for name := range before {
+		if _, remains := after[name]; !remains {
+			fields[name] = nil
+		}
+	}
+	for name, value := range after {
+		old, existed := before[name]
+		var loses bool
+		switch {
+		case existed && reflect.DeepEqual(old, value):
+		case asObject(old) != nil && asObject(value) != nil:
+			fields[name], loses = mergePatch(asObject(old), asObject(value))
+		default:
+			fields[name], loses = value, containsNull(value)
+		}
+		losesNull = losesNull || loses
+	}
+	return fields, losesNull
+}
+
+func containsNull(value any) bool {
+	items, _ := value.([]any)
+	return value == nil || slices.ContainsFunc(items, containsNull) || slices.ContainsFunc(slices.Collect(maps.Values(asObject(value))), containsNull)
 }
 
 // withAnnotations returns a copy of object in which metadata.annotations exists.
@@ -51,31 +121,6 @@ func withAnnotations(object map[string]any) map[string]any {
 	child(metadata, "annotations")
 	object["metadata"] = metadata
 	return object
-}
-
-// storedFields returns the fields of one version of an object as the server stores them. It returns a conflict error if that version is gone.
-func (s *stages) storedFields(ctx context.Context, key types.NamespacedName, version string) (map[string]any, error) {
-	if o, ok := s.cache.Object(key); ok && s.hasDefaultTransform && o.Format() == wire.JSON && o.ResourceVersion() == version {
-		return decodeFields(o.Bytes())
-	}
-	// A list needs no permission that the informer lacks, unlike a get.
-	request := s.request(http.MethodGet, key.Namespace).Param("fieldSelector", fields.OneTermEqualSelector("metadata.name", key.Name).String())
-	raw, err := call.Body(request.MaxRetries(0).SetHeader("Accept", runtime.ContentTypeJSON).Do(ctx))
-	if err != nil {
-		return nil, fmt.Errorf("read the stored fields: %w", err)
-	}
-	list, err := decodeFields(raw)
-	if err != nil {
-		return nil, fmt.Errorf("read the stored fields: %w", err)
-	}
-	items, _ := list["items"].([]any)
-	for _, item := range items {
-		if metadata := asObject(asObject(item)["metadata"]); metadata["name"] == key.Name && metadata["resourceVersion"] == version {
-			return asObject(item), nil
-		}
-	}
-	resource := schema.GroupResource{Group: s.kind.Group, Resource: s.cache.Name()}
-	return nil, apierrors.NewConflict(resource, key.Name, errors.New("the object has been modified or deleted since it was read"))
 }
 
 // fieldsOf returns the JSON fields of an object.
@@ -101,27 +146,6 @@ func decodeFields(raw []byte) (object map[string]any, err error) {
 	decoder.UseNumber()
 	err = decoder.Decode(&object)
 	return object, err
-}
-
-// mergePatch returns the JSON merge patch (RFC 7386) between two objects.
-func mergePatch(before, after map[string]any) map[string]any {
-	patch := map[string]any{}
-	for name, old := range before {
-		if old != nil && after[name] == nil {
-			patch[name] = nil
-		}
-	}
-	for name, value := range after {
-		if reflect.DeepEqual(before[name], value) {
-			continue
-		}
-		patch[name] = value
-		old, wasObject := before[name].(map[string]any)
-		if object, isObject := value.(map[string]any); wasObject && isObject {
-			patch[name] = mergePatch(old, object)
-		}
-	}
-	return patch
 }
 
 // child returns the JSON object under name, and adds an empty one if there is none.

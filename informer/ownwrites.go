@@ -5,7 +5,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -19,18 +18,19 @@ func (s *stages) recordWrite(ctx context.Context, object metav1.Object) {
 	}
 	current.controller.retries.wrote(current.key, object.GetResourceVersion())
 	if s.expectsEventFor(object) {
-		current.controller.config.Gate.Wrote(current.key, s.cache, object.GetResourceVersion())
+		current.controller.config.Gate.Wrote(current.key, s.cacheOf(object.GetNamespace()), object.GetResourceVersion())
 	}
 }
 
 // expectsEventFor reports whether the watch will show a write to object. A cached object gets an event even if the write
 // takes it out of the selectors. For any other, only the server can evaluate a field or shard selector.
 func (s *stages) expectsEventFor(object metav1.Object) bool {
-	if _, _, cached := s.cache.Known(Key(object)); cached {
-		return true
+	cache := s.cacheOf(object.GetNamespace())
+	if cache == nil {
+		return false
 	}
-	inNamespace := s.config.Namespace == "" || s.config.Namespace == object.GetNamespace()
-	return inNamespace && s.config.FieldSelector == "" && s.config.ShardSelector == "" && s.selector.Matches(labels.Set(object.GetLabels()))
+	_, _, cached := cache.Known(Key(object))
+	return cached || s.selectors.surelySelect(object)
 }
 
 // recordDeletion keeps a deletion's event from ending a backoff. If the object was already terminating, others decide when it goes.

@@ -1,11 +1,13 @@
 package informer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -15,14 +17,17 @@ import (
 	"millrace/reconcile/call"
 )
 
-// Patch calls change, which modifies object, and sends the difference as a merge patch. If there is none, it sends
+// Patch calls change, which modifies object, and sends the difference. If there is none, it sends
 // nothing. It returns a conflict error if the object has changed on the server since it was read. On success, it
 // updates the object's resourceVersion and generation, so that the object can be patched again. On failure, it undoes
 // the change to object.
 //
-// The fields that T lacks stay as they are, also in the items of a list. Patch returns an error if it cannot tell which
-// item such fields belong to, as when an item is renamed or replaced. Setting a pointer or a map to nil removes that field
-// with its content, except for annotations that the transform stripped.
+// The fields that T lacks or that the transform stripped stay as they are. A patch has to replace a whole list, and does not
+// know its keys. So if an item has fields that T lacks, change may add other items or remove some, but Patch returns an error if
+// change edits, replaces or reorders that item. It also rejects any change to a list that the transform has stripped. Use
+// [Informer.Apply] in those cases.
+//
+// Setting a pointer or a map to nil removes that field with its content, except for annotations that the transform stripped.
 //
 // Setting an omitempty field to its zero value removes the field, so its default applies again. Make such a field a pointer.
 //
@@ -58,29 +63,33 @@ func (i *Informer[T]) patch(ctx context.Context, object *T, change func() error,
 	return err
 }
 
-// sendDifference sends a merge patch from the fields before to those of object.
+// sendDifference sends a patch from the fields before to those of object.
 func (i *Informer[T]) sendDifference(ctx context.Context, object *T, before map[string]any, subresource []string) error {
 	metadata := i.metadata(object)
 	key := Key(metadata)
 	version, _ := child(before, "metadata")["resourceVersion"].(string)
-	patch, err := patchFor(object, before, func() (map[string]any, error) { return i.storedFields(ctx, key, version) })
-	if err != nil || len(patch) == 0 {
+	difference, err := patchFor(object, before, func(need storedNeed) (stored, seen map[string]any, err error) {
+		return i.storedFields(ctx, key, version, need)
+	})
+	if err != nil || difference.body == nil {
 		return err
 	}
-	child(patch, "metadata")["resourceVersion"] = version // the precondition: the server rejects the patch if it has another version
-
-	request := i.request(http.MethodPatch, key.Namespace).Name(key.Name).SubResource(subresource...)
-	err = i.send(ctx, request.SetHeader("Content-Type", string(types.MergePatchType)), metadata, patch)
+	request := i.write(http.MethodPatch, key.Namespace).Name(key.Name).SubResource(subresource...)
+	err = i.sendPatch(ctx, request, metadata, difference)
 	if subresource == nil {
 		i.recordIfGone(ctx, key, err)
 	}
-	return explainPatchError(err, subresource)
+	return explainWriteError(err, subresource)
 }
 
 // CreateOrPatch calls change with the cached object, and saves the result as Patch does. If the cache has no such object,
 // change receives one with only a namespace and a name, which is then created. If change fails, nothing is written.
+// For a key that the informer does not watch, it reads the object with Fetch.
 func (i *Informer[T]) CreateOrPatch(ctx context.Context, key types.NamespacedName, change func(*T) error) error {
 	object, found, err := i.Get(key)
+	if errors.Is(err, ErrNotWatched) {
+		object, found, err = i.Fetch(ctx, key)
+	}
 	if err != nil {
 		return err
 	}
@@ -93,18 +102,24 @@ func (i *Informer[T]) CreateOrPatch(ctx context.Context, key types.NamespacedNam
 	if err := i.applyChange(metadata, func() error { return change(&object) }); err != nil {
 		return err
 	}
-	return i.wrap("create", key, i.create(ctx, &object))
+	_, err = i.Create(ctx, &object)
+	return err
 }
 
-func (i *Informer[T]) create(ctx context.Context, object *T) error {
-	fields, err := fieldsOf(object)
-	if err != nil {
-		return err
+// Create creates an object, and returns it as the server has stored it, with its defaults and any generated name.
+// It does not modify object.
+func (i *Informer[T]) Create(ctx context.Context, object *T) (created T, err error) {
+	if i.err != nil {
+		return created, i.err
 	}
-	fields["apiVersion"], fields["kind"] = i.kind.ToAPIVersionAndKind()
 	metadata := i.metadata(object)
-	request := i.request(http.MethodPost, metadata.GetNamespace()).SetHeader("Content-Type", runtime.ContentTypeJSON)
-	return i.explainCreateError(i.send(ctx, request, metadata, fields), metadata)
+	fields, err := fieldsOf(object)
+	if err = cmp.Or(err, i.checkNamespace(ctx, metadata)); err == nil {
+		request := i.write(http.MethodPost, metadata.GetNamespace()).SetHeader("Content-Type", runtime.ContentTypeJSON)
+		created, err = i.sendObject(ctx, request, fields)
+	}
+	key := types.NamespacedName{Namespace: metadata.GetNamespace(), Name: cmp.Or(metadata.GetName(), metadata.GetGenerateName())}
+	return created, i.wrap("create", key, i.explainCreateError(err, metadata))
 }
 
 // Delete deletes an object that was read from the informer. It succeeds if the object is already gone, and leaves a
@@ -145,17 +160,52 @@ func (s *stages) applyChange(object metav1.Object, change func() error) error {
 	return nil
 }
 
-func (s *stages) request(method, namespace string) *rest.Request {
-	return s.client.Verb(method).NamespaceIfScoped(namespace, namespace != "").Resource(s.cache.Name())
+// checkNamespace returns an error if an object has the wrong scope, or if the reconciled object owns it from another namespace.
+func (s *stages) checkNamespace(ctx context.Context, object metav1.Object) error {
+	current := reconcileOf(ctx)
+	if err := s.checkScope(Key(object)); err != nil || current == nil {
+		return err
+	}
+	isReconciled := func(owner metav1.OwnerReference) bool { return owner.UID == current.uid }
+	isElsewhere := current.key.Namespace != "" && current.key.Namespace != object.GetNamespace()
+	if isElsewhere && slices.ContainsFunc(object.GetOwnerReferences(), isReconciled) {
+		return fmt.Errorf("its owner %s is in another namespace, and the garbage collector does not support that; "+
+			"remove the owner reference, and clean up with a finalizer", current.key)
+	}
+	return nil
 }
 
-// send creates or patches object, and gives it the metadata that the server has assigned.
-func (s *stages) send(ctx context.Context, request *rest.Request, object metav1.Object, fields map[string]any) error {
+// write returns a request that fails for a field which the server does not know. By default, the server would drop that field.
+func (s *stages) write(method, namespace string) *rest.Request {
+	return s.request(method, namespace).Param("fieldValidation", metav1.FieldValidationStrict)
+}
+
+func (s *stages) request(method, namespace string) *rest.Request {
+	return s.client.Verb(method).NamespaceIfScoped(namespace, namespace != "").Resource(s.resource)
+}
+
+// sendObject sends the fields of an object, and returns the stored result.
+func (i *Informer[T]) sendObject(ctx context.Context, request *rest.Request, fields map[string]any) (stored T, err error) {
+	fields["apiVersion"], fields["kind"] = i.kind.ToAPIVersionAndKind()
 	body, err := json.Marshal(fields)
+	if err != nil {
+		return stored, err
+	}
+	response, err := call.Get[T](ctx, request.Body(escapeForYAML(body)), i.kind.Kind)
+	if err != nil {
+		return stored, err
+	}
+	i.recordWrite(ctx, i.metadata(response))
+	return *response, nil
+}
+
+// sendPatch patches object, and gives it the metadata that the server has assigned.
+func (s *stages) sendPatch(ctx context.Context, request *rest.Request, object metav1.Object, difference patch) error {
+	body, err := json.Marshal(difference.body)
 	if err != nil {
 		return err
 	}
-	written, err := call.WriteObject(ctx, request, body)
+	written, err := call.WriteObject(ctx, request.SetHeader("Content-Type", string(difference.format)), body)
 	if err != nil {
 		return err
 	}

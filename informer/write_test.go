@@ -1,6 +1,7 @@
 package informer_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/informer"
+	"millrace/reconcile"
 	"millrace/reflector"
 	"millrace/test/util/require"
 )
@@ -85,14 +87,52 @@ func TestRetryOfAFailedPatchSendsTheChangeAgain(t *testing.T) {
 	})
 }
 
-func TestCreateOfAnObjectThatIsNotWatchedReportsTheCause(t *testing.T) {
+func TestCreateOfAnObjectThatIsNotSelectedReportsTheCause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		c.Apply("configmaps/default/web", `{}`)
-		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{Reflector: reflector.Config{Namespace: "other"}})
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{Reflector: reflector.Config{LabelSelector: "app"}})
 		c.start()
 		err := configMaps.CreateOrPatch(t.Context(), web, func(*corev1.ConfigMap) error { return nil })
 		require.Contains(t, fmt.Sprint(err), "already exists", "the informer's namespace and selectors")
+	})
+}
+
+func TestCreateOrPatchOutsideTheWatchedNamespaceReadsFromTheServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.Apply("configmaps/default/web", `data: {a: b}`)
+		configMaps := informer.New[corev1.ConfigMap](c.group, informer.Config{Namespaces: []string{"other"}})
+		c.start()
+		require.NoError(t, configMaps.CreateOrPatch(t.Context(), web, func(m *corev1.ConfigMap) error {
+			m.Data["a"] += "c"
+			return nil
+		}))
+		require.Contains(t, c.writes.take(), `patch configmaps {"data":{"a":"bc"}`)
+	})
+}
+
+func TestCreateReturnsTheStoredObjectAndTheNextReconcileSeesIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.secretLag = 5 * time.Second
+		c.Apply("configmaps/default/web", `{}`)
+		secrets := informer.New[corev1.Secret](c.group, informer.Config{})
+		template, names := &corev1.Secret{Namespace: "default", GenerateName: "token-"}, recorder{}
+		createOne := func(ctx context.Context, _ *corev1.ConfigMap) (reconcile.Result, error) {
+			if existing, err := secrets.List(""); err != nil || len(existing) > 0 {
+				return reconcile.Result{}, err
+			}
+			created, err := secrets.Create(ctx, template)
+			names.add(fmt.Sprint(created.Name, " ", created.UID))
+			return reconcile.Result{Requeue: true}, err
+		}
+		informer.NewController(informer.New[corev1.ConfigMap](c.group, informer.Config{}), createOne, reconcile.PoolConfig{})
+		c.start()
+		pass(time.Minute)
+		stored := c.Objects("secrets")[0]
+		require.Equal(t, names.take(), fmt.Sprint(stored.GetName(), " ", stored.GetUID()))
+		require.Equal(t, template, &corev1.Secret{Namespace: "default", GenerateName: "token-"})
 	})
 }
 
@@ -156,23 +196,28 @@ func TestDeleteLeavesARecreatedObjectAlone(t *testing.T) {
 func TestInvalidWriteReportsTheFix(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
+		noGadgets := informer.New[gadget](c.group, informer.Config{Resource: gadgetResource}) // no object shows this kind's scope
 		widgets := c.startWidgets()
 		renamed, w, unread := cached(t, widgets), cached(t, widgets), &Widget{}
 		unread.Namespace, unread.Name = "default", "web"
 		c.Fail("/status$", apierrors.NewNotFound(widgetResource.GroupResource(), "web"))
 		// A real API server responds like this to a request that lacks the namespace.
-		c.Fail("/v1/widgets/web$", &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: http.StatusNotFound}})
-		c.Fail("/v1/widgets$", apierrors.NewMethodNotSupported(widgetResource.GroupResource(), "create"))
+		c.Fail("/v1/gadgets/web$", &apierrors.StatusError{ErrStatus: metav1.Status{Status: metav1.StatusFailure, Code: http.StatusNotFound}})
+		c.Fail("/v1/gadgets$", apierrors.NewMethodNotSupported(widgetResource.GroupResource(), "create"))
 		noNamespace := types.NamespacedName{Name: "web"}
-		_, _, fetchErr := widgets.Fetch(t.Context(), noNamespace)
-		for _, err := range []error{fetchErr, widgets.CreateOrPatch(t.Context(), noNamespace, func(*Widget) error { return nil })} {
+		_, _, fetchErr := noGadgets.Fetch(t.Context(), noNamespace)
+		for _, err := range []error{fetchErr, noGadgets.CreateOrPatch(t.Context(), noNamespace, func(*gadget) error { return nil })} {
 			require.Contains(t, fmt.Sprint(err), "the key has a namespace only if the kind is namespaced")
 		}
+		_, _, fetchErr = widgets.Fetch(t.Context(), noNamespace)
+		for _, err := range []error{fetchErr, widgets.CreateOrPatch(t.Context(), noNamespace, func(*Widget) error { return nil })} {
+			require.Contains(t, fmt.Sprint(err), "the namespace is empty")
+		}
 		for want, err := range map[string]error{
-			"patch Widget default/web: the object has no resourceVersion; pass": widgets.Patch(t.Context(), unread, func() { unread.Spec.Size = 2 }),
-			"delete Widget default/web: the object has no UID; pass":            widgets.Delete(t.Context(), unread),
-			"the change renamed Widget default/web to default/db; leave":        widgets.Patch(t.Context(), renamed, func() { renamed.Name = "db" }),
-			"has no status subresource; use Patch, or enable it in the CRD":     widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" }),
+			"patch Widget default/web: the object has no resourceVersion; pass":      widgets.Patch(t.Context(), unread, func() { unread.Spec.Size = 2 }),
+			"delete Widget default/web: the object has no UID; pass":                 widgets.Delete(t.Context(), unread),
+			"the change renamed Widget default/web to default/db; leave":             widgets.Patch(t.Context(), renamed, func() { renamed.Name = "db" }),
+			"has no status subresource; use Apply or Patch, or enable it in the CRD": widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" }),
 		} {
 			require.Contains(t, fmt.Sprint(err), want)
 		}
@@ -187,6 +232,23 @@ func TestMissingRequiredFieldReportsTheFix(t *testing.T) {
 		c.Fail("/status$", apierrors.NewInvalid(widgets.Kind().GroupKind(), "web", field.ErrorList{field.Required(field.NewPath("status", "ready"), "")}))
 		w := cached(t, widgets)
 		err := widgets.PatchStatus(t.Context(), w, func() { w.Status.Phase = "Done" })
-		require.Contains(t, fmt.Sprint(err), "status.ready: Required value", "make such a field a pointer")
+		require.Contains(t, fmt.Sprint(err), "status.ready: Required value", "make the field a pointer")
+	})
+}
+
+func TestChildInAnotherNamespaceThanItsOwnerIsRejected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, errs := newCluster(t), &recorder{}
+		c.Apply("configmaps/default/web", `{}`)
+		configMaps, secrets := informer.New[corev1.ConfigMap](c.group, informer.Config{}), informer.New[corev1.Secret](c.group, informer.Config{})
+		informer.NewController(configMaps, func(ctx context.Context, owner *corev1.ConfigMap) (reconcile.Result, error) {
+			child := &corev1.Secret{Namespace: "other", Name: "web"}
+			child.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(owner, configMaps.Kind())}
+			errs.add(fmt.Sprint(errorOf(secrets.Apply(ctx, manager, child)), errorOf(secrets.Create(ctx, child))))
+			return reconcile.Result{}, nil
+		}, reconcile.PoolConfig{})
+		c.start()
+		require.Equal(t, strings.Count(errs.take(), "its owner default/web is in another namespace"), 2)
+		require.Equal(t, c.writes.take(), "")
 	})
 }

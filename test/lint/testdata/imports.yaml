@@ -5,8 +5,9 @@
 fifo: [wire]
 handler: [indexer, predicate, wire, workqueue]
 indexer: [fifo, wire]
-informer: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, test/simulation/apiserver, test/util/require, test/util/testserver,
-  transform, wire, workqueue]
+informer: [fifo, handler, indexer, internal/controller/leader, internal/controller/probes, internal/controller/stagemetrics, predicate, reconcile,
+  reconcile/call, reflector, transform, wire, workqueue]
+informer_test: [informer/informertest, test/simulation/apiserver, test/util/require, test/util/testserver]
 informer/informertest: [internal/base/editdistance, test/simulation/apiserver, test/util/testserver]
 informer/informertest_test: [informer, reconcile, test/util/require]
 predicate: [indexer, wire]
@@ -354,12 +355,16 @@ internal/controller/leader: [internal/controller/config, internal/controller/sha
   test/util/require, test/util/testserver]
 internal/controller/manager: [crds, fifo, handler, indexer, internal/api/defaulting, internal/api/validation, internal/controller/cloudevents,
   internal/controller/config, internal/controller/events, internal/controller/guard, internal/controller/inspect, internal/controller/leader,
-  internal/controller/metrics, internal/controller/prune, internal/controller/runs, internal/controller/settings, internal/controller/shard,
+  internal/controller/metrics, internal/controller/probes, internal/controller/prune, internal/controller/runs, internal/controller/settings,
+  internal/controller/shard, internal/controller/stagemetrics,
   internal/controller/tracing, internal/controller/webhook, internal/controller/webhook/certificate, internal/engine/pipelinerun, internal/engine/resolution,
   internal/engine/taskrun, internal/network/egress, internal/network/imagelookup, internal/network/plainhttp, internal/network/registry, internal/remote/dryrun,
   internal/remote/resolver, reconcile, reconcile/call, reflector, test/util/configtest, test/util/require, transform, wire, workqueue]
 internal/controller/events: [reconcile/call, test/util/require]
+internal/controller/probes: [fifo, reflector]
+internal/controller/stagemetrics: [fifo, indexer, reconcile, reflector, wire, workqueue]
 internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
+  internal/controller/stagemetrics,
   internal/controller/runs, internal/controller/settings, internal/controller/shard, internal/controller/tracing, internal/controller/webhook,
   internal/engine/features, internal/engine/pipelinerun, internal/engine/taskrun, internal/engine/waitingpod, internal/runwarning, reconcile, reflector,
   test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, wire, workqueue]
@@ -414,7 +419,9 @@ examples/learn/exercises/program: [examples/learn/lab, test/simulation/apiserver
 examples/learn/lab: [test/simulation/apiserver]
 
 # Examples, tests and tools.
-examples/foo: [indexer, informer, predicate, reconcile, reflector, test/simulation/apiserver, test/util/testserver, wire]
+examples/configcheck: [handler, indexer, informer, reconcile]
+examples/explicit: [fifo, handler, indexer, predicate, reconcile, reconcile/call, reflector, transform, workqueue]
+examples/foo: [indexer, informer, informer/informertest, predicate, reconcile, reflector, wire]
 examples/pods: [fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/require, test/util/testserver, transform, wire, workqueue]
 examples/tour: [internal/controller/inspect, test/stagetest, test/util/require, test/util/transcript]
 examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]

@@ -1,0 +1,104 @@
+package informer
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"unicode/utf8"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+)
+
+// An applyBody holds the fields that a Go value sets.
+type applyBody struct {
+	fields map[string]any
+	// singleValues has the paths of the fields that are neither lists nor objects. zeros has those that are only
+	// encoded because their tag lacks omitempty. The paths have no item keys.
+	singleValues, zeros sets.Set[string]
+}
+
+func applyBodyOf(desired any, isStatus bool) (b applyBody, err error) {
+	b.singleValues, b.zeros = sets.New[string](), sets.New[string]()
+	if b.fields, err = fieldsOf(desired); err != nil {
+		return b, err
+	}
+	b.visit("", b.fields, reflect.ValueOf(desired))
+	if status := goField(reflect.ValueOf(desired), "status"); isStatus && status.Kind() == reflect.Struct && status.IsZero() {
+		b.fields["status"], err = fieldsOf(status.Interface()) // the caller means it, as in {ready: false}
+		b.visit(".status", b.fields["status"], status)
+	}
+	return b, err
+}
+
+// visit records the single values in encoded, which is the JSON of value. It removes the nil fields and the zero structs.
+func (b applyBody) visit(path string, encoded any, value reflect.Value) {
+	for name, field := range asObject(encoded) {
+		fieldPath, fieldValue := path+"."+name, goField(value, name)
+		switch isZero := isZeroField(value, fieldValue); {
+		case isZero && (field == nil || fieldValue.Kind() == reflect.Struct):
+			delete(asObject(encoded), name)
+		case isComposite(field):
+			b.visit(fieldPath, field, fieldValue)
+		case isZero:
+			b.zeros.Insert(fieldPath)
+		default:
+			b.singleValues.Insert(fieldPath)
+		}
+	}
+	items, _ := encoded.([]any)
+	for n, item := range items {
+		var itemValue reflect.Value
+		if slice := indirect(value); slice.Kind() == reflect.Slice && slice.Len() == len(items) {
+			itemValue = slice.Index(n)
+		}
+		b.visit(path, item, itemValue)
+	}
+}
+
+// checkTakeover returns an error unless it is certain that the caller means to overwrite the fields at paths.
+func (b applyBody) checkTakeover(paths []string) error {
+	for _, path := range paths {
+		switch {
+		case b.zeros.Has(path):
+			return fmt.Errorf("%s has its zero value; make it a pointer to set that value, or else add omitempty or use a struct without it", path)
+		case !b.singleValues.Has(path):
+			return fmt.Errorf("the server treats %s as one value, so applying it would erase the other manager's entries; "+
+				"in a CRD, declare a list's keys with x-kubernetes-list-type: map, or else use Patch with a struct that has all of its fields", path)
+		}
+	}
+	return nil
+}
+
+// itemKeys matches the keys of a list item in the server's paths, as in .spec.ports[port=80,protocol="TCP"].name.
+var itemKeys = regexp.MustCompile(`\[(?:[^\]"]|"(?:[^"\\]|\\.)*")*\]`)
+
+// conflictingFields returns the paths, without item keys, of the fields that err says another manager has set.
+func conflictingFields(err error) (paths []string) {
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || status.ErrStatus.Details == nil {
+		return nil
+	}
+	for _, cause := range status.ErrStatus.Details.Causes {
+		if cause.Type == metav1.CauseTypeFieldManagerConflict {
+			paths = append(paths, itemKeys.ReplaceAllString(cause.Field, ""))
+		}
+	}
+	return paths
+}
+
+// escapeForYAML returns JSON that means the same as YAML, which is how the server parses an apply. JSON allows some
+// characters in a string that YAML rejects, or takes for a line break.
+func escapeForYAML(body []byte) []byte {
+	escaped := make([]byte, 0, len(body))
+	for _, r := range string(body) {
+		if r >= 0x7f && r <= 0x9f || r == 0xfeff || r == 0xfffe || r == 0xffff {
+			escaped = fmt.Appendf(escaped, `\u%04x`, r)
+		} else {
+			escaped = utf8.AppendRune(escaped, r)
+		}
+	}
+	return escaped
+}
