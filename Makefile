@@ -325,8 +325,8 @@ e2e-pull-requests: ### e2e pull-requests: open pull requests in Gitea, on the ru
 e2e-kill: ### e2e kill: kill -9 the leader every EVERY (20s) for MINUTES (10) with RUNS (50) in flight, and report failover times
 	@test/operate/operate.sh kill
 
-e2e-controllers: ### e2e controllers: compare small controllers on package informer and on controller-runtime, against a real API server
-	@bench/controllers/run.sh
+e2e-controllers: ### e2e controllers: compare small controllers on package informer and on controller-runtime, and send random patches, against a real API server
+	@FROM=$(FROM) bench/controllers/run.sh
 
 dialogue: ### e2e conformance: check that the model API server and a real one respond alike (UPDATE=1: record the responses again)
 	@test/simulation/conformance/play.sh $(if $(UPDATE),-update)

@@ -30,11 +30,10 @@ import (
 	"millrace/indexer"
 	"millrace/informer"
 	"millrace/reconcile"
-	"millrace/reflector"
 	"millrace/test/util/require"
 )
 
-var kubeconfig = flag.String("cluster", "", "the kubeconfig `file` of a cluster with widget.yaml")
+var kubeconfig = flag.String("cluster", "", "the kubeconfig `file` of a cluster with the CRDs that run.sh applies")
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
@@ -57,6 +56,8 @@ type informers struct {
 	widgets    *informer.Informer[Widget]
 	configMaps *informer.Informer[corev1.ConfigMap]
 	secrets    *informer.Informer[corev1.Secret]
+
+	widgetsWithText func(string) ([]Widget, error)
 }
 
 // A side runs one version of a controller in its own namespace.
@@ -114,14 +115,22 @@ func (p pair) compare(t *testing.T, ours, theirs *side) {
 	require.Equal(t, [][]string{ours.seen, theirs.seen}, [][]string{p.wantOurs, p.wantTheirs})
 }
 
+func (s *side) namespaces(p pair) []string {
+	if p.name == severalNamespaces {
+		return []string{s.namespace, s.namespace + "-2"}
+	}
+	return []string{s.namespace}
+}
+
 func (s *side) informerController(p pair) func(context.Context, *rest.Config) error {
 	return func(ctx context.Context, server *rest.Config) error {
-		group, in := informer.NewGroup(server), reflector.Config{Namespace: s.namespace}
+		group, in := informer.NewGroup(server), s.namespaces(p)
 		all := informers{
-			informer.New[Widget](group, informer.Config{Resource: widgetVersion.WithResource("widgets"), Reflector: in}),
-			informer.New[corev1.ConfigMap](group, informer.Config{Reflector: in}),
-			informer.New[corev1.Secret](group, informer.Config{Reflector: in}),
+			widgets:    informer.New[Widget](group, informer.Config{Resource: widgetVersion.WithResource("widgets"), Namespaces: in}),
+			configMaps: informer.New[corev1.ConfigMap](group, informer.Config{Namespaces: in}),
+			secrets:    informer.New[corev1.Secret](group, informer.Config{Namespaces: in}),
 		}
+		all.widgetsWithText = informer.IndexBy(all.widgets, "text", func(w *Widget) []string { return []string{w.Spec.Text} })
 		if p.name == listOnly {
 			informer.New[corev1.ComponentStatus](group, informer.Config{})
 		}
@@ -144,11 +153,19 @@ func (s *side) runtimeController(p pair) func(context.Context, *rest.Config) err
 			return err
 		}
 		server.QPS = -1 // as ctrl.GetConfig sets it
+		watched := map[string]cache.Config{}
+		for _, namespace := range s.namespaces(p) {
+			watched[namespace] = cache.Config{}
+		}
 		manager, err := ctrl.NewManager(server, ctrl.Options{
 			Scheme: scheme, Metrics: metrics.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true)},
-			Cache: cache.Options{DefaultNamespaces: map[string]cache.Config{s.namespace: {}}},
+			Cache: cache.Options{DefaultNamespaces: watched},
 		})
 		if err != nil {
+			return err
+		}
+		textOf := func(o client.Object) []string { return []string{o.(*Widget).Spec.Text} }
+		if err := manager.GetFieldIndexer().IndexField(ctx, &Widget{}, "text", textOf); err != nil {
 			return err
 		}
 		builder := ctrl.NewControllerManagedBy(manager).For(&Widget{}).Owns(&corev1.ConfigMap{}).Watches(&corev1.Secret{}, &handler.EnqueueRequestForObject{})

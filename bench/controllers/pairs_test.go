@@ -29,6 +29,7 @@ func pairs() []pair {
 	return []pair{
 		polling("polling"), polling(listOnly), progress("progress", false), progress("progress-with-requeue", true), children(), finalizers(), restart(),
 		conditions(), partialStruct(), partialItems(), conflicts(), backoff(), failingWriter(),
+		appliedChildren(), appliedItems(), generatedName(), namespacesAndIndex(),
 		repair("child-deleted", "delete", "configmap/w"), repair("child-edited", "label", "configmap/w", "repaired=yes"),
 		repair("owner-labelled", "label", "widget/w", "repaired=yes"), repair("input-created", "create", "secret", "generic", "w"),
 	}
@@ -265,9 +266,10 @@ func partialStruct() pair {
 }
 
 func partialItems() pair {
-	p := patcher("partial-items", func(w *Widget) { w.Spec.Parts[0].Image = "new" })
+	p := patcher("partial-items", func(w *Widget) { w.Spec.Parts = append(w.Spec.Parts[:1], part{Name: "b", Image: "new"}) })
 	p.use = func(s *side) { s.awaitPatches("spec: {parts: [{name: a, image: old, port: 80}]}") }
-	p.wantOurs, p.wantTheirs = []string{`{"parts":[{"image":"new","name":"a","port":80}]}`}, []string{`{"parts":[{"image":"new","name":"a"}]}`}
+	p.wantOurs = []string{`{"parts":[{"image":"old","name":"a","port":80},{"image":"new","name":"b"}]}`}
+	p.wantTheirs = []string{`{"parts":[{"image":"old","name":"a"},{"image":"new","name":"b"}]}`}
 	return p
 }
 
