@@ -27,7 +27,7 @@ title "Start the controller as a local process"
 kubectl apply -f examples/foo/config/crd.yaml
 kubectl wait --for=condition=Established crd/foos.examples.millrace.dev --timeout=30s >/dev/null
 go build -o .build/bin/foo ./examples/foo
-.build/bin/foo >.build/foo.log 2>&1 &
+.build/bin/foo -address=127.0.0.1:0 >.build/foo.log 2>&1 &
 controller=$!
 
 title "Create a Foo"

@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -18,7 +17,12 @@ import (
 	"millrace/reconcile"
 )
 
-const fooGroup, finalizer = "examples.millrace.dev", "examples.millrace.dev/foo"
+const (
+	fooGroup      = "examples.millrace.dev"
+	finalizer     = "examples.millrace.dev/foo"
+	manager       = "examples.millrace.dev/foo" // the API server records which fields this writer has set
+	instanceLabel = "app.kubernetes.io/instance"
+)
 
 func fooVersion() schema.GroupVersion { return schema.GroupVersion{Group: fooGroup, Version: "v1"} }
 
@@ -43,24 +47,17 @@ type FooSpec struct {
 	Port     int32    `json:"port,omitempty"`     // defaults to 8080
 }
 
-const instanceLabel = "app.kubernetes.io/instance"
-
-// configureDeployment sets the fields that a Foo determines. It keeps the others, such as the API server's defaults, so
-// that a Deployment which is up to date needs no patch.
-func configureDeployment(d *appsv1.Deployment, foo *Foo) {
-	d.Spec.Replicas, d.Spec.Selector = &foo.Spec.Replicas, &metav1.LabelSelector{MatchLabels: map[string]string{instanceLabel: foo.Name}}
-	pod := &d.Spec.Template
-	metav1.SetMetaDataLabel(&pod.ObjectMeta, instanceLabel, foo.Name)
-	if len(pod.Spec.Containers) == 0 {
-		pod.Spec.Containers = []corev1.Container{{Name: "foo"}}
-	}
-	c := &pod.Spec.Containers[0]
-	c.Image, c.Command, c.Ports = foo.Spec.Image, foo.Spec.Command, []corev1.ContainerPort{{ContainerPort: foo.Spec.Port, Protocol: corev1.ProtocolTCP}}
-}
-
-func configureService(s *corev1.Service, foo *Foo) {
-	s.Spec.Selector = map[string]string{instanceLabel: foo.Name}
-	s.Spec.Ports = []corev1.ServicePort{{Port: 80, TargetPort: intstr.FromInt32(foo.Spec.Port), Protocol: corev1.ProtocolTCP}}
+// childrenOf returns the fields that a Foo determines. Apply keeps the others, such as the API server's defaults.
+func childrenOf(foo *Foo) (*appsv1.Deployment, *corev1.Service) {
+	labels := map[string]string{instanceLabel: foo.Name}
+	// The controller reference lets the garbage collector delete a child with its Foo. Apply rejects someone else's object.
+	owner := metav1.NewControllerRef(foo, fooVersion().WithKind("Foo"))
+	metadata := metav1.ObjectMeta{Namespace: foo.Namespace, Name: foo.Name, Labels: labels, OwnerReferences: []metav1.OwnerReference{*owner}}
+	container := corev1.Container{Name: "foo", Image: foo.Spec.Image, Command: foo.Spec.Command, Ports: []corev1.ContainerPort{{ContainerPort: foo.Spec.Port}}}
+	pod := corev1.PodTemplateSpec{Labels: labels, Spec: corev1.PodSpec{Containers: []corev1.Container{container}}}
+	deployment := appsv1.DeploymentSpec{Replicas: &foo.Spec.Replicas, Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: pod}
+	service := corev1.ServiceSpec{Selector: labels, Ports: []corev1.ServicePort{{Port: 80, TargetPort: intstr.FromInt32(foo.Spec.Port)}}}
+	return &appsv1.Deployment{ObjectMeta: metadata, Spec: deployment}, &corev1.Service{ObjectMeta: metadata, Spec: service}
 }
 
 // A reconciler reads from the informers' caches, and writes through them to the API server.
@@ -82,38 +79,14 @@ func (r reconciler) reconcile(ctx context.Context, foo *Foo) (reconcile.Result, 
 		return reconcile.Result{}, err
 	}
 	// 3. Create or update the children.
-	err := errors.Join(
-		r.deployments.CreateOrPatch(ctx, informer.Key(foo), func(d *appsv1.Deployment) error {
-			configureDeployment(d, foo)
-			return r.own(foo, &d.ObjectMeta, "deployments")
-		}),
-		r.services.CreateOrPatch(ctx, informer.Key(foo), func(s *corev1.Service) error {
-			configureService(s, foo)
-			return r.own(foo, &s.ObjectMeta, "services")
-		}),
-	)
-	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
-		return reconcile.Result{Requeue: true}, nil // the cache is stale
-	}
+	desiredDeployment, desiredService := childrenOf(foo)
+	deployment, deploymentErr := r.deployments.Apply(ctx, manager, desiredDeployment)
+	_, serviceErr := r.services.Apply(ctx, manager, desiredService)
+	childErr := errors.Join(deploymentErr, serviceErr)
 	// 4. Update the status, even if step 3 failed.
-	if statusErr := r.updateStatus(ctx, foo, err); statusErr != nil {
-		return reconcile.Result{}, statusErr
-	}
-	// 5. Reconcile again periodically, and sooner while readiness is unknown.
-	if meta.IsStatusConditionPresentAndEqual(foo.Status.Conditions, "Ready", metav1.ConditionUnknown) {
-		return reconcile.Result{RequeueAfter: 5 * time.Second}, err
-	}
-	return reconcile.Result{RequeueAfter: 5 * time.Minute}, err
-}
-
-// own gives a child a controller reference, so that it is garbage collected with the Foo. It rejects an existing
-// object that belongs to someone else.
-func (r reconciler) own(foo *Foo, child *metav1.ObjectMeta, resource string) error {
-	if child.UID != "" && !metav1.IsControlledBy(child, foo) {
-		return reconcile.Terminal(fmt.Errorf("%s %s exists and is not owned by this Foo; delete it or rename the Foo", resource, informer.Key(child)))
-	}
-	metav1.SetMetaDataLabel(child, instanceLabel, foo.Name)
-	return reconcile.Terminal(reconcile.SetControllerReference(foo, r.foos.Kind(), child))
+	statusErr := r.updateStatus(ctx, foo, readiness(foo, &deployment, childErr))
+	// 5. Reconcile again periodically.
+	return reconcile.Result{RequeueAfter: 5 * time.Minute}, errors.Join(childErr, statusErr)
 }
 
 // cleanUp deletes the Service before the Deployment, an order that garbage collection cannot
@@ -133,31 +106,32 @@ func (r reconciler) cleanUp(ctx context.Context, foo *Foo) error {
 	}
 }
 
-// updateStatus writes the Ready condition if it has changed. Reason is for programs and Message is
-// for people. The transition time changes only when the condition's status does.
-func (r reconciler) updateStatus(ctx context.Context, foo *Foo, childErr error) error {
-	d, _, err := r.deployments.Get(informer.Key(foo))
-	if err != nil {
-		return err
-	}
+// readiness returns the Ready condition. Reason is for programs and Message is for people.
+func readiness(foo *Foo, d *appsv1.Deployment, childErr error) metav1.Condition {
 	c := metav1.Condition{Type: "Ready", ObservedGeneration: foo.Generation,
 		Message: fmt.Sprintf("%d of %d pods are available", d.Status.AvailableReplicas, foo.Spec.Replicas)}
 	switch {
 	case childErr != nil:
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, "ChildFailed", childErr.Error()
-	case d.UID == "" || d.Status.ObservedGeneration < d.Generation || foo.Status.ObservedGeneration < foo.Generation:
+	case d.Status.ObservedGeneration < d.Generation:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, "DeploymentPending", "waiting for the Deployment to report its status"
 	case d.Status.AvailableReplicas >= foo.Spec.Replicas:
 		c.Status, c.Reason = metav1.ConditionTrue, "DeploymentAvailable"
 	default:
 		c.Status, c.Reason = metav1.ConditionFalse, "DeploymentUnavailable"
 	}
-	var conditionErr error
-	err = r.foos.PatchStatus(ctx, foo, func() {
-		_, conditionErr = reconcile.SetCondition(&foo.Status.Conditions, c)
-		if childErr == nil {
-			foo.Status.ObservedGeneration = foo.Generation
-		}
-	})
-	return errors.Join(conditionErr, err)
+	return c
+}
+
+// updateStatus applies only this controller's condition, so those of other controllers stay. SetCondition changes the
+// transition time only when the condition's status changes.
+func (r reconciler) updateStatus(ctx context.Context, foo *Foo, ready metav1.Condition) error {
+	if changed, err := reconcile.SetCondition(&foo.Status.Conditions, ready); err != nil || !changed {
+		return err
+	}
+	desired := &Foo{Namespace: foo.Namespace, Name: foo.Name}
+	desired.Status.ObservedGeneration = foo.Generation
+	desired.Status.Conditions = []metav1.Condition{*meta.FindStatusCondition(foo.Status.Conditions, ready.Type)}
+	_, err := r.foos.ApplyStatus(ctx, manager, desired)
+	return err
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -11,230 +9,147 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/test/simulation/apiserver"
-	"millrace/test/util/testserver"
+	"millrace/informer"
+	"millrace/informer/informertest"
 )
 
-var key = types.NamespacedName{Namespace: "default", Name: "hello"}
-
-// A cluster is a simulated API server with the Foo controller running against it.
+// A cluster is an in-memory API server with the Foo controller running against it. It runs no other controller.
 type cluster struct {
 	*testing.T
 
-	server *testserver.Server
-	user   apiserver.Actor
-	writes []string
+	server *informertest.Server
 }
 
-// inCluster starts a fake API server and the Foo controller on a fake clock, and then calls the function test.
-func inCluster(t *testing.T, test func(*cluster)) {
+// inCluster calls test on a fake clock.
+func inCluster(t *testing.T, test func(cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{T: t}
-		c.server = testserver.Start(t, apiserver.Config{
-			Custom: []*apiserver.Resource{
-				apiserver.Custom(fooVersion().WithResource("foos"), "Foo", func() any { return new(Foo) }),
-				apiserver.Custom(appsv1.SchemeGroupVersion.WithResource("deployments"), "Deployment", func() any { return new(appsv1.Deployment) }),
-				apiserver.Custom(corev1.SchemeGroupVersion.WithResource("services"), "Service", func() any { return new(corev1.Service) }),
-			},
-			OnExchange: func(e apiserver.Exchange) {
-				if e.Actor != "user" && e.Committed() {
-					c.writes = append(c.writes, strings.TrimSuffix(fmt.Sprintf("%s %s/%s", e.Verb, e.Resource, e.Subresource), "/"))
-				}
-			},
-		})
-		c.user = c.server.Actor("user")
-		c.server.Go(func(ctx context.Context) error { return run(ctx, c.server.Config()) })
-		c.pass(time.Second)
-		test(c)
+		server := informertest.Start(t, "config/crd.yaml")
+		group := informer.NewGroup(server.Config())
+		addController(group)
+		server.Go(group.Run)
+		test(cluster{t, server})
 	})
 }
 
-// pass advances the fake clock and waits until the controller is idle.
-func (c *cluster) pass(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait()
-}
+const (
+	foo        = "apiVersion: examples.millrace.dev/v1\nkind: Foo\nmetadata: {name: hello}\n"
+	deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: hello}\n"
+	service    = "apiVersion: v1\nkind: Service\nmetadata: {name: hello}\n"
+)
 
-func (c *cluster) create(resource string, o any) {
+// apply writes an object as a user or another controller would, and waits until the controller is idle.
+func (c cluster) apply(yaml string) {
 	c.Helper()
-	if _, err := c.user.Create(resource, o); err != nil {
-		c.Fatal(err)
-	}
-	c.pass(time.Second)
+	c.server.Apply(yaml)
+	synctest.Sleep(time.Second)
 }
 
-func (c *cluster) patch(resource, subresource, change string) {
+func (c cluster) delete(path string) {
 	c.Helper()
-	if _, err := c.user.Patch(resource, subresource, key, change); err != nil {
-		c.Fatal(err)
-	}
-	c.pass(time.Second)
+	c.server.Delete(path)
+	synctest.Sleep(time.Second)
 }
 
-func (c *cluster) remove(resource string) {
+// get returns the object named hello, or an empty one.
+func get[T any](c cluster, resource string) (object T) {
 	c.Helper()
-	if _, err := c.user.Delete(resource, key, metav1.DeleteOptions{}); err != nil {
-		c.Fatal(err)
-	}
-	c.pass(time.Second)
+	c.server.Get(resource+"/default/hello", &object)
+	return object
 }
 
-// ready returns the Foo's only condition.
-func (c *cluster) ready() metav1.Condition {
+func (c cluster) ready() metav1.Condition {
 	c.Helper()
-	o, there := c.server.Object("foos", key)
-	if !there {
-		c.Fatal("there is no Foo")
-	}
-	var foo Foo
-	if err := json.Unmarshal(o.JSON(), &foo); err != nil {
-		c.Fatal(err)
-	}
-	if len(foo.Status.Conditions) != 1 {
-		c.Fatalf("conditions: %v", foo.Status.Conditions)
-	}
-	return foo.Status.Conditions[0]
+	return *meta.FindStatusCondition(get[Foo](c, "foos").Status.Conditions, "Ready")
 }
 
-// wrote returns the controller's API writes since the previous call.
-func (c *cluster) wrote() string {
-	text := strings.Join(c.writes, ", ")
-	c.writes = nil
-	return text
-}
-
-func (c *cluster) expect(what, got, want string) {
+func (c cluster) expect(want string, got ...any) {
 	c.Helper()
-	if got != want {
-		c.Errorf("%s: %s, want %s", what, got, want)
+	if text := strings.TrimSpace(fmt.Sprintln(got...)); text != want {
+		c.Errorf("got %q, want %q", text, want)
 	}
-}
-
-func hello() *Foo {
-	return &Foo{
-		APIVersion: fooVersion().String(), Kind: "Foo",
-		Namespace: key.Namespace, Name: key.Name,
-		Spec: FooSpec{Image: "busybox", Replicas: 2, Port: 8080},
-	}
-}
-
-// service returns a Service with the Foo's name and no owner.
-func service() *corev1.Service {
-	return &corev1.Service{APIVersion: "v1", Kind: "Service", ObjectMeta: hello().ObjectMeta}
 }
 
 func TestFooCreatesChildrenAndReportsStatus(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		c.create("foos", hello())
-		c.expect("writes", c.wrote(), "patch foos, create deployments, create services, patch foos/status")
-		was := c.ready()
-		c.expect("condition", string(was.Status)+" "+was.Reason, "Unknown DeploymentPending")
+	inCluster(t, func(c cluster) {
+		c.apply(foo + "spec: {image: busybox, replicas: 2}")
+		c.expect("2 8080", *get[appsv1.Deployment](c, "deployments").Spec.Replicas, get[corev1.Service](c, "services").Spec.Ports[0].TargetPort.IntVal)
+		c.expect("Unknown DeploymentPending", c.ready().Status, c.ready().Reason)
 
-		// Update the status as the Deployment controller would.
-		c.patch("deployments", "status", `{"status": {"observedGeneration": 1, "availableReplicas": 1}}`)
-		is := c.ready()
-		c.expect("condition", string(is.Status)+" "+is.Reason+": "+is.Message, "False DeploymentUnavailable: 1 of 2 pods are available")
-		c.expect("writes", c.wrote(), "patch foos/status")
+		c.apply(deployment + "status: {observedGeneration: 1, availableReplicas: 1}")
+		unavailable := c.ready()
+		c.expect("False DeploymentUnavailable 1 of 2 pods are available", unavailable.Status, unavailable.Reason, unavailable.Message)
 
-		// When all replicas are available, the condition and its lastTransitionTime change.
-		c.patch("deployments", "status", `{"status": {"availableReplicas": 2}}`)
-		now := c.ready()
-		c.expect("condition", string(now.Status)+" "+now.Reason, "True DeploymentAvailable")
-		if !now.LastTransitionTime.After(is.LastTransitionTime.Time) {
-			c.Errorf("lastTransitionTime went from %s to %s, want it to advance", is.LastTransitionTime, now.LastTransitionTime)
+		c.apply(deployment + "status: {availableReplicas: 2}")
+		available := c.ready()
+		c.expect("True DeploymentAvailable true", available.Status, available.Reason, available.LastTransitionTime.After(unavailable.LastTransitionTime.Time))
+
+		// A reconcile without a change writes nothing.
+		versions := func() string {
+			return fmt.Sprint(get[Foo](c, "foos").ResourceVersion, get[appsv1.Deployment](c, "deployments").ResourceVersion)
 		}
-		c.wrote()
-
-		// Neither an unrelated Service status update nor a resync causes a write.
-		c.patch("services", "status", `{"status": {"loadBalancer": {"ingress": [{"ip": "10.0.0.1"}]}}}`)
-		c.pass(10 * time.Minute)
-		c.expect("writes", c.wrote(), "")
+		before := versions()
+		synctest.Sleep(time.Hour)
+		c.expect(before, versions())
 	})
 }
 
-// A controller that compared only the fields set in the Foo would miss a removed field, and leave its old value in the Deployment.
-func TestRemovedSpecFieldIsRemovedFromDeployment(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		foo := hello()
-		foo.Spec.Command = []string{"sleep", "1h"}
-		c.create("foos", foo)
-		c.wrote()
-		c.patch("foos", "", `{"spec": {"command": null}}`)
-		c.expect("writes", c.wrote(), "patch deployments, patch foos/status")
-		o, _ := c.server.Object("deployments", key)
-		if text := string(o.JSON()); strings.Contains(text, "sleep") {
-			c.Error(text)
-		}
-		c.pass(10 * time.Minute)
-		c.expect("writes", c.wrote(), "")
-	})
-}
-
-// A second Service has an owner reference to the Foo without controller: true. The Foo's finalizer must not delete that Service.
-func TestDeletingFooKeepsServiceThatItOwnsButDoesNotControl(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		c.create("foos", hello())
-		o, _ := c.server.Object("foos", key)
-		theirs := service()
-		theirs.Name = "theirs"
-		theirs.OwnerReferences = []metav1.OwnerReference{{APIVersion: fooVersion().String(), Kind: "Foo", Name: key.Name, UID: o.GetUID()}}
-		c.create("services", theirs)
-		c.wrote()
-		c.remove("foos")
-		c.expect("writes", c.wrote(), "delete services, delete deployments, patch foos")
+func TestConditionOfAnotherControllerIsKept(t *testing.T) {
+	inCluster(t, func(c cluster) {
+		c.apply(foo + "spec: {image: busybox}")
+		c.apply(foo + `status: {conditions: [{type: Scanned, status: "True", reason: Clean, message: "", lastTransitionTime: "2027-01-01T00:00:00Z"}]}`)
+		c.apply(deployment + "status: {observedGeneration: 1, availableReplicas: 1}")
+		c.expect("True true", c.ready().Status, meta.IsStatusConditionTrue(get[Foo](c, "foos").Status.Conditions, "Scanned"))
 	})
 }
 
 func TestDeploymentIsKeptInSyncWithFooSpec(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		c.create("foos", hello())
-		c.patch("deployments", "status", `{"status": {"observedGeneration": 1, "availableReplicas": 2}}`)
-		c.wrote()
-		c.patch("foos", "", `{"spec": {"image": "nginx", "replicas": 3}}`)
-		c.expect("writes", c.wrote(), "patch deployments, patch foos/status")
-		if is := c.ready(); is.Status != metav1.ConditionUnknown || is.ObservedGeneration != 2 {
-			c.Errorf("condition: %+v", is)
+	inCluster(t, func(c cluster) {
+		summary := func() string {
+			spec := get[appsv1.Deployment](c, "deployments").Spec
+			return fmt.Sprint(*spec.Replicas, " ", spec.Template.Spec.Containers[0].Image, " ", spec.Template.Spec.Containers[0].Command)
 		}
-		// The controller reverts a manual edit of the Deployment.
-		c.patch("deployments", "", `{"spec": {"replicas": 7}}`)
-		c.expect("writes", c.wrote(), "patch deployments")
-		// The controller recreates a deleted Deployment.
-		c.remove("deployments")
-		c.expect("writes", c.wrote(), "create deployments")
+		c.apply(foo + "spec: {image: busybox, command: [sleep, 1h]}")
+		c.apply(deployment + "status: {observedGeneration: 1, availableReplicas: 1}")
+		c.expect("1 busybox [sleep 1h]", summary())
+
+		c.apply(foo + "spec: {image: nginx, replicas: 3, command: null}")
+		c.expect("3 nginx [] Unknown 2", summary(), c.ready().Status, c.ready().ObservedGeneration)
+
+		c.apply(deployment + "spec: {replicas: 7}")
+		c.expect("3 nginx []", summary())
+
+		c.delete("deployments/default/hello")
+		c.expect("3 nginx []", summary())
 	})
 }
 
-func TestDeletedFooCleansUpChildren(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		c.create("foos", hello())
-		c.wrote()
-		c.remove("foos")
-		c.expect("writes", c.wrote(), "delete services, delete deployments, patch foos")
-		for _, of := range []string{"foos", "deployments", "services"} {
-			if left := c.server.Objects(of); len(left) > 0 {
-				c.Errorf("%d %s are left", len(left), of)
-			}
+func TestDeletedFooDeletesItsServiceBeforeItsDeployment(t *testing.T) {
+	inCluster(t, func(c cluster) {
+		names := func() string {
+			return fmt.Sprintf("%q", []string{get[Foo](c, "foos").Name, get[appsv1.Deployment](c, "deployments").Name, get[corev1.Service](c, "services").Name})
 		}
+		c.apply(foo + "spec: {image: busybox}")
+		c.apply("{apiVersion: v1, kind: Service, metadata: {name: hello, finalizers: [example.com/slow]}}")
+		c.delete("foos/default/hello")
+		c.expect(`["hello" "hello" "hello"]`, names())
+
+		c.apply("{apiVersion: v1, kind: Service, metadata: {name: hello, finalizers: null}}")
+		c.expect(`["" "" ""]`, names())
 	})
 }
 
 func TestFooReportsAnErrorAndKeepsAnExistingServiceThatItDoesNotOwn(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		theirs := service()
-		c.create("services", theirs)
-		c.create("foos", hello())
-		is := c.ready()
-		c.expect("condition", string(is.Status)+" "+is.Reason, "False ChildFailed")
-		if !strings.Contains(is.Message, "services default/hello exists and is not owned by this Foo") {
-			c.Error(is.Message)
-		}
-		c.remove("foos")
-		if _, there := c.server.Object("services", key); !there {
-			c.Error("the controller deleted a Service that it does not own")
-		}
+	inCluster(t, func(c cluster) {
+		c.apply(service + "spec: {ports: [{port: 443}]}")
+		theirs := get[corev1.Service](c, "services")
+		c.apply(foo + "spec: {image: busybox}")
+		c.expect("False ChildFailed true", c.ready().Status, c.ready().Reason, strings.Contains(c.ready().Message, "Foo hello is not its controller"))
+
+		c.delete("foos/default/hello")
+		c.expect(theirs.ResourceVersion, get[corev1.Service](c, "services").ResourceVersion)
 	})
 }

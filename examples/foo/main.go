@@ -10,6 +10,7 @@ package main
 
 import (
 	"context"
+	"flag"
 	"os"
 	"os/signal"
 	"slices"
@@ -18,7 +19,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
 	"millrace/indexer"
@@ -30,17 +30,22 @@ import (
 )
 
 func main() {
+	address := flag.String("address", ":8080", "where to serve /metrics, /healthz and /readyz")
+	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := run(ctx, nil); err != nil { // nil selects the kubeconfig or the pod's service account
+	group := informer.NewGroup(nil) // nil selects the kubeconfig or the pod's service account
+	group.ElectLeader("", "foo")    // the Lease is in the pod's namespace
+	group.Serve(*address)           // the metrics include workqueue_depth and informer_store_objects
+	addController(group)
+	if err := group.Run(ctx); err != nil {
 		klog.Exit("foo: ", err)
 	}
 }
 
-func run(ctx context.Context, config *rest.Config) error {
+func addController(group *informer.Group) {
 	// A facet extracts one field without decoding the object.
 	observed, available := wire.NewFacetOf[appsv1.Deployment]("status.observedGeneration"), wire.NewFacetOf[appsv1.Deployment]("status.availableReplicas")
-	group := informer.NewGroup(config)
 	r := reconciler{
 		// A resync enqueues every cached Foo without contacting the API server, so it cannot recover a missed event.
 		foos: informer.New[Foo](group, informer.Config{
@@ -54,7 +59,6 @@ func run(ctx context.Context, config *rest.Config) error {
 	informer.NewController(r.foos, r.reconcile, reconcile.PoolConfig{Workers: 4}, specChanged).
 		Owns(r.deployments, predicate.Or(specChanged, facetsChanged(observed, available))).
 		Owns(r.services, predicate.Dependent)
-	return group.Run(ctx)
 }
 
 // facetsChanged matches adds, deletes, and updates that change one of the given fields.

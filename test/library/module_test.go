@@ -31,17 +31,30 @@ import (
 	"millrace/test/util/require"
 )
 
-// The test builds the programs in docs/learn/library.md as a module that fetches Millrace from git, and runs each
-// against a simulated API server.
+// The test builds a module that fetches Millrace from git, with the programs of docs/learn/library.md, of the examples that it
+// links to, and of the latest release's manual. It runs each against a simulated API server.
 func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
 	const json, protobuf = "application/json", "application/vnd.kubernetes.protobuf"
 	repository := publishRepository(t)
-	files := repository.filesOf(t, "docs/learn/library.md", ".")
-	files["replicated/main.go"], files["replicated/serve.go"] = applyDiff(t, files["main.go"], files["main.go.diff"]), files["serve.go"]
-	delete(files, "serve.go")
+	files, released := repository.filesOf(t, "docs/learn/library.md", "."), repository.filesOf(t, "test/library/testdata/released.txt")
+	for _, example := range []string{"explicit/main.go", "configcheck/main.go"} {
+		files[example] = require.ReadFile(t, filepath.Join(repository.root, "examples", example))
+	}
+	files["released-mirror/main.go"], files["released-configcheck/main.go"] = released["main.go"], released["configcheck/main.go"]
+	files["released-replicas/main.go"], files["released-replicas/serve.go"] = applyDiff(t, released["main.go"], released["main.go.diff"]), released["serve.go"]
 	binaries := repository.build(t, files)
 
-	for command, contentType := range map[string]string{"controller": protobuf, "explicit": json} {
+	t.Run("controller", func(t *testing.T) {
+		t.Parallel()
+		newMirrorCluster(t).testReplicas(t, binaries, replicated{
+			command: "controller", probes: "200 ok\n200 ok\n", lostLease: "the Lease was lost", use: (*mirrorCluster).testApplies,
+			metrics: []string{`workqueue_depth{name="configmap"}`, `informer_store_objects{resource="configmaps",tier="plain"} 1`, "go_goroutines"},
+		})
+	})
+	t.Run("its test passes", func(t *testing.T) {
+		require.Contains(t, repository.run(t, writeModule(t, files), "go", "test", "-vet=off", "-ldflags=-s", "-v", "."), "--- PASS: TestTokenIsMirrored")
+	})
+	for command, contentType := range map[string]string{"released-mirror": protobuf, "explicit": json} {
 		t.Run(command, func(t *testing.T) {
 			t.Parallel()
 			c := newMirrorCluster(t)
@@ -51,22 +64,36 @@ func TestDocumentedControllersMirrorConfigMapsToSecrets(t *testing.T) {
 			require.Equal(t, slices.Compact(c.take(&c.watchTypes)), []string{contentType})
 		})
 	}
-	t.Run("replicated", func(t *testing.T) {
+	t.Run("released-replicas", func(t *testing.T) {
 		t.Parallel()
-		newMirrorCluster(t).testReplicas(t, binaries)
+		newMirrorCluster(t).testReplicas(t, binaries, replicated{
+			command: "released-replicas", probes: "200 200 ", lostLease: "Lost the Lease", use: (*mirrorCluster).testLifecycle,
+			metrics: []string{`mirror_reconcile_seconds_count{outcome="success"}`},
+		})
 	})
-	t.Run("configcheck", func(t *testing.T) {
-		t.Parallel()
-		newMirrorCluster(t).testConfigCheck(t, binaries)
-	})
+	for _, command := range []string{"configcheck", "released-configcheck"} {
+		t.Run(command, func(t *testing.T) {
+			t.Parallel()
+			newMirrorCluster(t).testConfigCheck(t, binaries, command)
+		})
+	}
 	t.Run("wrong type does not compile", func(t *testing.T) {
-		files["main.go"] += "func read(r reconciler) (corev1.Secret, bool, error) { return r.configMaps.Get(informer.Key(nil)) }\n"
+		files["main.go"] += "func read(i *informer.Informer[corev1.ConfigMap]) (corev1.Secret, bool, error) { return i.Get(informer.Key(nil)) }\n"
 		_, err := repository.try(t.Context(), writeModule(t, files), "go", "build", ".")
 		require.Contains(t, fmt.Sprint(err), "cannot use", `ConfigMap) as "k8s.io/api/core/v1".Secret value in return statement`)
 	})
 }
 
-func (c *mirrorCluster) testReplicas(t *testing.T, binaries string) {
+// replicated describes a program with leader election, probes and metrics.
+type replicated struct {
+	command   string
+	use       func(*mirrorCluster, *testing.T)
+	probes    string // the responses of /healthz and /readyz
+	metrics   []string
+	lostLease string // in the log
+}
+
+func (c *mirrorCluster) testReplicas(t *testing.T, binaries string, program replicated) {
 	t.Helper()
 	lease := types.NamespacedName{Namespace: "default", Name: "mirror"}
 	setHolder := func(holder string) {
@@ -76,25 +103,25 @@ func (c *mirrorCluster) testReplicas(t *testing.T, binaries string) {
 		})
 	}
 	setHolder("another replica")
-	standby, replica := c.start(t, binaries, "replicated -address=127.0.0.1:0"), c.start(t, binaries, "replicated -address=127.0.0.1:0")
+	standby, replica := c.start(t, binaries, program.command+" -address=127.0.0.1:0"), c.start(t, binaries, program.command+" -address=127.0.0.1:0")
 	for _, p := range []*process{standby, replica} {
 		p.awaitLog(t, "Attempting to acquire leader lease")
-		require.Equal(t, p.get(t, "/healthz")+p.get(t, "/readyz"), "200 200 ")
+		require.Equal(t, p.get(t, "/healthz")+p.get(t, "/readyz"), program.probes)
 	}
 	standby.stop(t)
 	require.Equal(t, c.take(&c.watchTypes), nil)
 
 	setHolder("")
-	c.testLifecycle(t)
-	require.Equal(t, replica.get(t, "/healthz")+replica.get(t, "/readyz"), "200 200 ")
-	require.Contains(t, replica.get(t, "/metrics"), `mirror_reconcile_seconds_count{outcome="success"}`)
+	program.use(c, t)
+	require.Equal(t, replica.get(t, "/healthz")+replica.get(t, "/readyz"), program.probes)
+	require.Contains(t, replica.get(t, "/metrics"), program.metrics...)
 
 	setHolder("another replica")
-	replica.awaitLog(t, "Lost the Lease")
+	replica.awaitLog(t, program.lostLease)
 	require.Equal(t, fmt.Sprint(replica.cmd.Wait()), "exit status 1")
 }
 
-func (c *mirrorCluster) testConfigCheck(t *testing.T, binaries string) {
+func (c *mirrorCluster) testConfigCheck(t *testing.T, binaries, command string) {
 	t.Helper()
 	meta := metav1.ObjectMeta{Namespace: "default", Name: "shop", Annotations: map[string]string{"example.com/config": "shop"}}
 	expect := func(status metav1.ConditionStatus, events int) {
@@ -106,7 +133,7 @@ func (c *mirrorCluster) testConfigCheck(t *testing.T, binaries string) {
 		require.Equal(t, apiserver.As[corev1.Service](c.server.Objects("services")[0]).Status.Conditions[0].Status, status)
 	}
 	c.server.Put("services", &corev1.Service{ObjectMeta: meta})
-	controller := c.start(t, binaries, "configcheck")
+	controller := c.start(t, binaries, command)
 	expect(metav1.ConditionFalse, 1)
 	c.server.Put("configmaps", &corev1.ConfigMap{ObjectMeta: meta})
 	expect(metav1.ConditionTrue, 2)
@@ -167,6 +194,33 @@ func (p *process) get(t *testing.T, path string) string {
 	return fmt.Sprint(response.StatusCode, " ", string(body))
 }
 
+func (c *mirrorCluster) awaitState(t *testing.T, key types.NamespacedName, want string) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); c.state(key) != want; time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("got %q, want %q", c.state(key), want)
+		}
+	}
+}
+
+// testApplies uses the controller that has no finalizer.
+func (c *mirrorCluster) testApplies(t *testing.T) {
+	t.Helper()
+	user, key := c.server.Actor("user"), types.NamespacedName{Namespace: "default", Name: "web"}
+	_, err := user.Create("configmaps", &corev1.ConfigMap{Namespace: key.Namespace, Name: key.Name, Data: map[string]string{"token": "one"}})
+	require.NoError(t, err)
+	for _, step := range []struct{ resource, patch, want string }{
+		{"configmaps", `{"metadata":{"annotations":{"example.com/mirror":""}}}`, "owned token one"},
+		{"configmaps", `{"data":{"token":"two"}}`, "owned token two"},
+		{"secrets", `{"data":{"token":"eA=="}}`, "owned token two"},
+		{"configmaps", `{"metadata":{"annotations":null}}`, "no secret"},
+	} {
+		_, err := user.Patch(step.resource, "", key, step.patch)
+		require.NoError(t, err)
+		c.awaitState(t, key, "finalizers []; "+step.want)
+	}
+}
+
 func (c *mirrorCluster) testLifecycle(t *testing.T) {
 	t.Helper()
 	user, key := c.server.Actor("user"), types.NamespacedName{Namespace: "default", Name: "web"}
@@ -178,11 +232,7 @@ func (c *mirrorCluster) testLifecycle(t *testing.T) {
 	}
 	expect := func(wantState string, wantWrites ...string) {
 		t.Helper()
-		for deadline := time.Now().Add(time.Minute); c.state(key) != wantState; time.Sleep(5 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("got %q, want %q", c.state(key), wantState)
-			}
-		}
+		c.awaitState(t, key, wantState)
 		if got := c.take(&c.writes); !slices.Equal(got, wantWrites) {
 			t.Fatalf("reached %q with writes %q, want %q", wantState, got, wantWrites)
 		}
@@ -235,7 +285,7 @@ func (*mirrorCluster) Event(e apiserver.Event) apiserver.EventVerdict {
 func newMirrorCluster(t *testing.T) *mirrorCluster {
 	t.Helper()
 	c := &mirrorCluster{kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
-	c.server = apiserver.New(apiserver.Config{Interference: c, OnExchange: func(e apiserver.Exchange) {
+	c.server = apiserver.New(apiserver.Config{FieldManagement: true, Interference: c, OnExchange: func(e apiserver.Exchange) {
 		// Record rejected creates, because they show that the controller acted on a stale cache. Ignore rejected patches: removing the
 		// last finalizer deletes the object, and the controller may patch it again before its cache shows the deletion.
 		if e.Actor == "mirror" && e.Resource != "leases" && (e.Committed() || e.Verb == "create") {
@@ -248,7 +298,7 @@ func newMirrorCluster(t *testing.T) *mirrorCluster {
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: "apiserver"})
 	proxy.Transport, proxy.ErrorLog = &http.Transport{DialContext: c.server.Connect("mirror").Dial}, log.New(t.Output(), "", 0)
 	proxy.ModifyResponse = func(r *http.Response) error {
-		if r.Request.URL.Query().Has("watch") {
+		if r.Request.URL.Query().Has("watch") && !strings.HasSuffix(r.Request.URL.Path, "/leases") {
 			contentType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
 			c.record(&c.watchTypes, contentType)
 		}

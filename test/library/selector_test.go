@@ -30,7 +30,7 @@ const managed = "example.com/managed"
 
 var webKey = types.NamespacedName{Namespace: "default", Name: "web"}
 
-// selectorController is a ConfigMap controller, wired as in docs/learn/library.md.
+// selectorController is a ConfigMap controller, wired as in examples/explicit.
 type selectorController struct {
 	server *testserver.Server
 	client rest.Interface

@@ -88,7 +88,8 @@ func TestTestsNamedInDocsExist(t *testing.T) {
 	for name, text := range sources(t, ".md") {
 		for _, reference := range testReference.FindAllStringSubmatch(text, -1) {
 			in, test := reference[1], reference[2]
-			if in == "" && !anywhere[test] || in != "" && !of[in][test] {
+			isDeclaredHere := strings.Contains(text, "\nfunc "+test+"(")
+			if in == "" && !anywhere[test] && !isDeclaredHere || in != "" && !of[in][test] {
 				t.Errorf("%s: the test %s does not exist", name, reference[0])
 			}
 		}
