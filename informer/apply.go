@@ -20,14 +20,15 @@ import (
 // desired is a new object with the namespace, the name, and all fields that manager is responsible for. If manager set a field
 // last time and omits it now, the server removes it. With a UID, Apply fails unless that very object still exists.
 //
-// Apply omits a nil field, a struct whose fields are all zero, and what the tags omitempty and omitzero leave out.
+// Of a built-in kind, Apply omits every field that has its zero value. Of any other type, it omits a nil field and what the
+// tags leave out. It also omits a struct whose fields are all zero, except for a child's spec and the status in ApplyStatus.
 //
 // manager names the writer, such as "example.com/mirror". Keep it the same in later releases, and give each writer of one object
 // its own name.
 //
 // If desired has a controller reference, it is a child. Apply then overwrites what others have set in its fields, and returns
 // an error if an object with that name exists and does not have that controller. In any other object, Apply takes over single
-// values. It returns a conflict error rather than replace another manager's atomic list or map, or overwrite its value with
+// values. It returns an error rather than replace another manager's atomic list or map, or overwrite its value with
 // a zero that may only mean "not set". A pointer to a zero does overwrite it.
 func (i *Informer[T]) Apply(ctx context.Context, manager string, desired *T) (T, error) {
 	applied, err := i.apply(ctx, manager, desired)
@@ -54,7 +55,14 @@ func (i *Informer[T]) apply(ctx context.Context, manager string, desired *T, sub
 		return applied, errors.New("the object was read from the cluster, and applying it would take over the fields of other writers; " +
 			"pass a new object with only your own fields, or use Patch")
 	}
-	body, err := applyBodyOf(desired, subresource != nil)
+	var whole string
+	owner := metav1.GetControllerOfNoCopy(metadata)
+	if subresource != nil {
+		whole = "status"
+	} else if owner != nil {
+		whole = "spec"
+	}
+	body, err := applyBodyOf(desired, whole)
 	if err = cmp.Or(err, i.checkNamespace(ctx, metadata)); err != nil {
 		return applied, err
 	}
@@ -65,7 +73,7 @@ func (i *Informer[T]) apply(ctx context.Context, manager string, desired *T, sub
 		return applied, explainApplyError(err, subresource)
 	}
 
-	if owner := metav1.GetControllerOfNoCopy(metadata); owner != nil && subresource == nil {
+	if owner != nil && subresource == nil {
 		exists, err := i.checkChild(ctx, Key(metadata), owner)
 		if err != nil {
 			return applied, err
@@ -78,7 +86,7 @@ func (i *Informer[T]) apply(ctx context.Context, manager string, desired *T, sub
 		return applied, err
 	}
 	if reason := body.checkTakeover(conflicts); reason != nil {
-		return applied, fmt.Errorf("%w; %w", err, reason)
+		return applied, fmt.Errorf("%s; %w", err.Error(), reason) // not a Conflict, which a pool retries quietly as a stale read
 	}
 	return send(true)
 }

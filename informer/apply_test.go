@@ -2,8 +2,10 @@ package informer_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -194,10 +196,47 @@ func TestServerStoresFalseButDoesNotOverwriteWithAZeroThatMayBeUnset(t *testing.
 	require.NoError(t, errorOf(toggles.Apply(t.Context(), manager, desired)))
 	s.expect(widgetResource, "web", `{image: web, "on": false}`, "spec")
 
+	child := &toggle{Namespace: s.namespace, Name: "child"}
 	only, _, err := toggles.Get(s.key("only"))
 	require.NoError(t, err)
 	require.NoError(t, toggles.Patch(t.Context(), &only, func() { only.Spec.On = false }))
 	s.expect(widgetResource, "only", `{"on": false}`, "spec")
+
+	child.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(&only, toggles.Kind())}
+	require.NoError(t, errorOf(toggles.Apply(t.Context(), manager, child)))
+	s.expect(widgetResource, "child", `{image: "", "on": false}`, "spec")
+}
+
+// A program cannot add omitempty to a built-in type, which encodes an empty spec.serviceName.
+func TestServerApplySetsOneFieldOfAStatefulSet(t *testing.T) {
+	s, statefulSets := newServer(t), appsv1.SchemeGroupVersion.WithResource("statefulsets")
+	s.create(statefulSets, "StatefulSet", "web", `spec: {serviceName: db, replicas: 0, selector: {matchLabels: {a: b}},
+  template: {metadata: {labels: {a: b}}, spec: {containers: [{name: main, image: busybox}]}}}`)
+	sets := informer.New[appsv1.StatefulSet](s.group, informer.Config{Namespaces: []string{s.namespace}})
+	desired := &appsv1.StatefulSet{Namespace: s.namespace, Name: "web"}
+	desired.Spec.Template.Annotations = map[string]string{"restarted": "now"}
+	applied, err := sets.Apply(t.Context(), manager, desired)
+	require.NoError(t, err)
+	require.Equal(t, []string{applied.Spec.ServiceName, applied.Spec.Template.Annotations["restarted"]}, []string{"db", "now"})
+}
+
+func TestServerErrorOfAPatchDoesNotShowTheSecret(t *testing.T) {
+	type Secret struct {
+		metav1.ObjectMeta `json:"metadata"`
+
+		Misspelt  string `json:"tpye,omitempty"`
+		WrongType string `json:"immutable,omitempty"`
+	}
+	s, secretResource := newServer(t), corev1.SchemeGroupVersion.WithResource("secrets")
+	s.create(secretResource, "Secret", "web", `data: {token: c2VjcmV0}`)
+	secrets := informer.New[Secret](s.group, informer.Config{Resource: secretResource, Namespaces: []string{s.namespace}})
+	secret, _, err := secrets.Fetch(t.Context(), s.key("web"))
+	require.NoError(t, err)
+	for field, change := range map[string]func(){"tpye": func() { secret.Misspelt = "a" }, "immutable": func() { secret.WrongType = "a" }} {
+		if message := fmt.Sprint(secrets.Patch(t.Context(), &secret, change)); !strings.Contains(message, field) || strings.Contains(message, "c2VjcmV0") {
+			t.Errorf("got the error %q, want one that names %s and lacks the token", message, field)
+		}
+	}
 }
 
 func TestServerRejectsAMisspeltTagInEveryWrite(t *testing.T) {
@@ -221,7 +260,7 @@ func TestServerApplyReplacesAnAtomicListOnlyInAChild(t *testing.T) {
 	backups, b, desired := startBackups(s, `spec: {image: db, subjects: `+theirs+`}`, nil)
 	desired.Spec.Image, desired.Spec.Subjects = "web", []subject{{Name: "ci", Namespace: "guest"}}
 	_, err := backups.Apply(t.Context(), manager, desired)
-	require.Contains(t, fmt.Sprint(apierrors.IsConflict(err), err), "true", ".spec.subjects", "x-kubernetes-list-type: map")
+	require.Contains(t, fmt.Sprint(apierrors.IsConflict(err), err), "false", ".spec.subjects", "x-kubernetes-list-type: map")
 	s.expect(widgetResource, "web", `{image: db, subjects: `+theirs+`}`, "spec")
 
 	desired.Name, desired.OwnerReferences = "child", []metav1.OwnerReference{*metav1.NewControllerRef(b, backups.Kind())}

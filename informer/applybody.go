@@ -18,27 +18,31 @@ type applyBody struct {
 	// singleValues has the paths of the fields that are neither lists nor objects. zeros has those that are only
 	// encoded because their tag lacks omitempty. The paths have no item keys.
 	singleValues, zeros sets.Set[string]
+	// isBuiltIn means that the server decodes the fields into the same Go type, so a zero value is the same as none.
+	isBuiltIn bool
 }
 
-func applyBodyOf(desired any, isStatus bool) (b applyBody, err error) {
+// applyBodyOf returns the body for desired. whole names a struct that the caller means even if all its fields are zero, or is empty.
+func applyBodyOf(desired any, whole string) (b applyBody, err error) {
 	b.singleValues, b.zeros = sets.New[string](), sets.New[string]()
+	_, b.isBuiltIn = builtInKind(desired)
 	if b.fields, err = fieldsOf(desired); err != nil {
 		return b, err
 	}
 	b.visit("", b.fields, reflect.ValueOf(desired))
-	if status := goField(reflect.ValueOf(desired), "status"); isStatus && status.Kind() == reflect.Struct && status.IsZero() {
-		b.fields["status"], err = fieldsOf(status.Interface()) // the caller means it, as in {ready: false}
-		b.visit(".status", b.fields["status"], status)
+	if part := goField(reflect.ValueOf(desired), whole); part.Kind() == reflect.Struct && part.IsZero() {
+		b.fields[whole], err = fieldsOf(part.Interface())
+		b.visit("."+whole, b.fields[whole], part)
 	}
 	return b, err
 }
 
-// visit records the single values in encoded, which is the JSON of value. It removes the nil fields and the zero structs.
+// visit records the single values in encoded, which is the JSON of value. It removes the fields that are not set.
 func (b applyBody) visit(path string, encoded any, value reflect.Value) {
 	for name, field := range asObject(encoded) {
 		fieldPath, fieldValue := path+"."+name, goField(value, name)
 		switch isZero := isZeroField(value, fieldValue); {
-		case isZero && (field == nil || fieldValue.Kind() == reflect.Struct):
+		case isZero && (b.isBuiltIn || field == nil || fieldValue.Kind() == reflect.Struct):
 			delete(asObject(encoded), name)
 		case isComposite(field):
 			b.visit(fieldPath, field, fieldValue)
@@ -63,10 +67,10 @@ func (b applyBody) checkTakeover(paths []string) error {
 	for _, path := range paths {
 		switch {
 		case b.zeros.Has(path):
-			return fmt.Errorf("%s has its zero value; make it a pointer to set that value, or else add omitempty or use a struct without it", path)
+			return fmt.Errorf("%s has its zero value; make it a pointer to set that value, add omitempty to leave it alone, or use Patch", path)
 		case !b.singleValues.Has(path):
 			return fmt.Errorf("the server treats %s as one value, so applying it would erase the other manager's entries; "+
-				"in a CRD, declare a list's keys with x-kubernetes-list-type: map, or else use Patch with a struct that has all of its fields", path)
+				"use Patch with a struct that has all of its fields, or declare a list's keys in your CRD with x-kubernetes-list-type: map", path)
 		}
 	}
 	return nil

@@ -2,6 +2,9 @@ package informer
 
 import (
 	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,7 +16,7 @@ import (
 const checkPath = "check that the resource exists, and that the key has a namespace only if the kind is namespaced"
 
 func explainWriteError(err error, subresource []string) error {
-	switch {
+	switch err := withoutObject(err); {
 	case apierrors.HasStatusCause(err, metav1.CauseTypeFieldValueRequired):
 		return fmt.Errorf("%w; a zero value is not always sent, so to set one, make the field a pointer", err)
 	case apierrors.IsNotFound(err) && subresource != nil:
@@ -21,6 +24,20 @@ func explainWriteError(err error, subresource []string) error {
 	default:
 		return err
 	}
+}
+
+// withoutObject removes the patched object, which may be a Secret, from the error about a patch that the server cannot decode.
+func withoutObject(err error) error {
+	cause, ok := apierrors.StatusCause(err, metav1.CauseTypeFieldValueInvalid)
+	if !ok || cause.Field != "patch" {
+		return err
+	}
+	problem := strings.TrimPrefix(cause.Message, "Invalid value: ")
+	object, _ := strconv.QuotedPrefix(problem)
+	return &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: http.StatusUnprocessableEntity, Reason: metav1.StatusReasonInvalid,
+		Message: strings.TrimPrefix(problem, object+": ") + "; check the JSON tags and types of the Go struct, and the CRD",
+	}}
 }
 
 func explainApplyError(err error, subresource []string) error {

@@ -20,7 +20,7 @@ type denial struct {
 }
 
 func (d *denial) Error() string {
-	return fmt.Sprintf("cannot %s the Lease: %v; check that its namespace exists, and grant the RBAC verbs get, create and update on Leases there",
+	return fmt.Sprintf("cannot %s the Lease: %v; check that its namespace exists, and grant the RBAC verbs get, create, update and watch on Leases",
 		d.verb, d.err)
 }
 

@@ -78,8 +78,11 @@ func (g *Group) whileServing(ctx context.Context, work func(context.Context) err
 }
 
 func (g *Group) readyOrStandby() error {
-	if g.isStandby() && g.election.denial.Load() == nil {
-		return nil
+	if !g.isStandby() {
+		return g.Ready()
 	}
-	return g.Ready()
+	if denial := g.election.denial.Load(); denial != nil {
+		return denial
+	}
+	return nil
 }
