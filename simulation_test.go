@@ -368,6 +368,9 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	for _, text := range []string{
 		// A pull request's own YAML calls a shared PVC an upload. A rerun must not reuse the clone there.
 		`seed=71002 workload="trust" chaos=1`,
+		// A pod is scheduled and runs between the read that found it unscheduled and its deletion. Its files must not be lost in silence.
+		`seed=902065 workload="outages" chaos=1`,
+		`seed=902078 workload="outages" chaos=1`,
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
 		// An outage begins while a new leader works through 39 runs. Each run backs off separately, and invariant I11 must allow that.

@@ -48,7 +48,7 @@ func (pl *Planner) StopAttempt(reason crds.TaskRunReason, message string) Plan {
 	}
 	p := finish(runStatus, status.Failed(reason, message))
 	if status.NeedsStop(pl.Pod) {
-		p.Actions = append([]Action{stopOrDeletePod(pl.Run, pl.Pod, pl.Config.KeepsPod(reason))}, p.Actions...)
+		p.Actions = append([]Action{stopOrDeletePod(pl.Pod, pl.Config.KeepsPod(reason))}, p.Actions...)
 	}
 	return p
 }
@@ -64,12 +64,11 @@ func previousStatusSuffix(c crds.Condition) string {
 }
 
 // stopOrDeletePod returns the action that deletes the pod, or stops a started pod if keep is set.
-func stopOrDeletePod(run *crds.TaskRun, pod *corev1.Pod, keep bool) Action {
-	noMoreAttempts := run.IsCancelled() || run.IsDone()
+func stopOrDeletePod(pod *corev1.Pod, keep bool) Action {
 	switch {
 	case keep && status.PodStarted(pod):
 		return StopPod{pod.Name, pod.UID}
-	case status.PodStarted(pod) || !keep && (noMoreAttempts || !run.IsRetriable()):
+	case status.PodStarted(pod):
 		return DeletePod{Name: pod.Name, UID: pod.UID}
 	default:
 		return DeleteIfUnchanged(pod)
@@ -89,7 +88,7 @@ func (pl *Planner) mustConfirmPodUnstarted(reason crds.TaskRunReason) bool {
 
 // DeleteIfUnchanged returns the action that deletes an unstarted pod, with a resourceVersion
 // precondition. If the pod has started in the meantime, deleting it would lose its logs and the
-// evidence that it used the run's PVCs.
+// evidence that it used the run's PVCs or changed its workspace files.
 func DeleteIfUnchanged(pod *corev1.Pod) DeletePod {
 	return DeletePod{pod.Name, pod.UID, pod.ResourceVersion}
 }
@@ -110,7 +109,7 @@ func (pl *Planner) cleanUpCompletedRun() Plan {
 	if pl.mustConfirmPodUnstarted(reason) {
 		return Plan{Why: "the run is done, and its pod has not started, according to the cache", FindPod: true}
 	}
-	return Plan{Why: "the run is done and its pod is not", Actions: []Action{stopOrDeletePod(pl.Run, pl.Pod, pl.Config.KeepsPod(reason))}}
+	return Plan{Why: "the run is done and its pod is not", Actions: []Action{stopOrDeletePod(pl.Pod, pl.Config.KeepsPod(reason))}}
 }
 
 // StopReason returns Tekton's reason and message for a run that is Cancelled or TimedOut.
