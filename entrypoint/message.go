@@ -97,7 +97,7 @@ func (s *stepRunner) withEntryIfRoom(entries []messageEntry, key, value string) 
 func (s *stepRunner) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
 	const injectedContainers = 3
 	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
-	if value == "" || len(encodeJSON(more)) > podMessageBytes/(podMessageBytes/s.maxMessageBytes+injectedContainers) {
+	if value == "" || len(s.encodeMessage(more)) > podMessageBytes/(podMessageBytes/s.maxMessageBytes+injectedContainers) {
 		return entries
 	}
 	return more

@@ -55,7 +55,6 @@ func TestStrictNamespaceGivesTheSameValuesAsAPlainOne(t *testing.T) {
 	}
 }
 
-// valuesOfAllOptions shows no measurement for the step "report", whose result leaves no room for one.
 const valuesOfAllOptions = `
 first: Failed: Tasks Completed: 6 (Failed: 1, Cancelled 1), Skipped: 0; fail-fast: task "check" failed first
 second: Failed: Tasks Completed: 6 (Failed: 1, Cancelled 0), Skipped: 0; fail-fast: task "slow" failed first; \
@@ -64,6 +63,7 @@ first-build: Succeeded: All Steps have completed executing
   result "limit 80\n"
   cache deps: hit false
   measured compile
+  measured report
 first-check: StepFailed: "step-s" exited with code 3: Error
   measured s
   kept log "denied ***\n"
@@ -78,11 +78,11 @@ first-report: Succeeded: All Steps have completed executing
 first-slow: TaskRunCancelled: TaskRun "first-slow" was cancelled. TaskRun cancelled as task "check" failed (millrace.dev/fail-fast).
   measured s
 first-test-0: Succeeded: All Steps have completed executing
-  result "app built library 1350\n"
+  result "app built library 1400\n"
   cache deps: hit true
   measured s
 first-test-1: Succeeded: All Steps have completed executing
-  result "app built library 1350\n"
+  result "app built library 1400\n"
   cache deps: hit true
   measured s
 second-check: Succeeded: All Steps have completed executing
