@@ -227,3 +227,16 @@ func TestSavedFlagsNeedApprovalToReachOutsideTheProject(t *testing.T) {
 	link(filepath.Join(outside, "file"), ".millrace.yaml")
 	require.Contains(t, p.dryRun(exitUsage, "--save"), "is a symlink")
 }
+
+func TestProjectFileIsReadAsEditorsSaveIt(t *testing.T) {
+	const clean = "# Ask first\nnamespace: ci # shared\n# The end\n"
+	p := newTestProject(t, map[string]string{".tekton/ci.yaml": loopPipeline})
+	for _, text := range []string{
+		clean, "\ufeff" + clean, strings.ReplaceAll(clean, "\n", "\r"), "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
+		"\xff\xfe" + strings.Join(strings.Split(clean, ""), "\x00") + "\x00", // UTF-16
+	} {
+		p.write(".millrace.yaml", text)
+		require.Contains(t, p.dryRun(0, "--save", "--plain"), "  namespace: ci\n")
+		require.Equal(t, p.saved(), "# Ask first\nnamespace: ci # shared\nplain: true\n# The end\n")
+	}
+}

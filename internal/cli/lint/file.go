@@ -175,12 +175,5 @@ func (f *file) readText(from io.Reader) ([]byte, error) {
 	case len(text) > maxFileSize, !f.namedByUser && !mayBeTekton(text):
 		return nil, nil
 	}
-	// Normalize line breaks, and remove the byte order marks that concatenating files leaves
-	// behind.
-	for _, lineBreak := range []string{"\n\ufeff", "\r\n", "\r"} {
-		if bytes.Contains(text, []byte(lineBreak)) {
-			text = bytes.ReplaceAll(text, []byte(lineBreak), []byte("\n"))
-		}
-	}
-	return text, nil
+	return utf8text.WithLF(text), nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"millrace/internal/base/utf8text"
 	"millrace/internal/base/yamlread"
 )
 
@@ -93,7 +94,7 @@ func (p *Project) Open(flags *pflag.FlagSet) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	parts := outerComments.FindSubmatch(text)
+	parts := outerComments.FindSubmatch(utf8text.WithLF(utf8text.Decode(text)))
 	f.head, f.foot = string(parts[1]), string(parts[3])
 	if len(bytes.TrimSpace(parts[2])) == 0 {
 		return f, nil
@@ -109,7 +110,7 @@ func (p *Project) Open(flags *pflag.FlagSet) (*File, error) {
 }
 
 // outerComments splits a file into the comments at its start, its content, and the comments at its end. A syntax tree would lose some of those.
-var outerComments = regexp.MustCompile(`^((?:[ \t\r]*(?:#.*|---\s*?)?\n)*)((?s:.*?))((?m:^(?:#.*)?\n?)*)$`)
+var outerComments = regexp.MustCompile(`^((?:[ \t]*(?:#.*|---\s*?)?\n)*)((?s:.*?))((?m:^(?:#.*)?\n?)*)$`)
 
 // ValuesOf returns each value of a repeatable flag, or the only value of another.
 func ValuesOf(flag *pflag.Flag) []string {
