@@ -112,26 +112,26 @@ func TestFailedSelectsWhatHasNotPassedSince(t *testing.T) {
 	run := l.start()
 	l.expect("", "has not completed; wait for it, or run millrace cancel pipelinerun/"+run.Name, "--failed")
 	l.complete(run, "Failed", "build Succeeded", "lint Failed", "test Succeeded 3.12", "test Failed 3.13", "notify Failed")
-	l.expect("build lint test[python=3.13]", "Not a full run: --failed selected only lint, test[python=3.13], after build\n", "--failed")
-	l.expect("test[python=3.13]", "lint failed, but --skip leaves it out", "--failed", "--skip=lint", "--skip=build")
-	l.expect("build lint test", "selected only lint, test, after build", "--failed", "-p", "pythons=3.14")
+	l.expect("build lint test[python=3.13] notify", "Not a full run: --failed selected only lint, test[python=3.13], after build, and finally notify\n", "--failed")
+	l.expect("test[python=3.13] notify", "lint failed, but --skip leaves it out", "--failed", "--skip=lint", "--skip=build")
+	l.expect("build lint test notify", "selected only lint, test, after build", "--failed", "-p", "pythons=3.14")
 	l.expect("", "both select the tasks", "--failed", "--only=lint")
 	l.expect("", "you have not run", "--failed", "-n", "elsewhere")
 
 	l.write(".tekton/ci.yaml", strings.ReplaceAll(loopPipeline, "lint", "vet"))
-	l.expect("build test[python=3.13]", "lint failed, but the pipeline no longer has a task of that name", "--failed")
+	l.expect("build test[python=3.13] notify", "lint failed, but the pipeline no longer has a task of that name", "--failed")
 	l.write(".tekton/ci.yaml", loopPipeline)
 
 	l.complete(l.start("--only=lint"), "Succeeded", "lint Succeeded")
 	l.complete(l.start("--failed"), "Failed", "build Failed") // the combination did not start, so it has still failed
-	l.expect("build", "test[python=3.13] failed, but it runs again only after the failed tasks before it", "--failed")
+	l.expect("build notify", "test[python=3.13] failed, but it runs again only after the failed tasks before it", "--failed")
 	l.complete(l.start("--failed"), "Succeeded", "build Succeeded")
-	l.expect("build test[python=3.13]", "notify failed, but it runs again only after", "--failed")
+	l.expect("build test[python=3.13] notify", "and finally notify", "--failed")
 	l.complete(l.start("--failed"), "Succeeded", "build Succeeded", "test Succeeded 3.13")
 	l.expect("notify", "selected only notify\n", "--failed")
 
 	l.complete(l.start(), "PipelineRunTimeout", "build Succeeded", "lint TaskRunCancelled")
-	l.expect("lint", "selected only lint\n", "--failed")
+	l.expect("lint notify", "selected only lint, and finally notify\n", "--failed")
 	l.complete(l.start(), "Cancelled", "build Succeeded", "lint Succeeded", "publish TaskRunCancelled", "notify Succeeded")
 	l.expect("", "(cancelled); nothing was started", "--failed")
 	run = l.start()
@@ -141,12 +141,30 @@ func TestFailedSelectsWhatHasNotPassedSince(t *testing.T) {
 	l.expect("", "has been deleted", "--failed")
 }
 
+func TestFailedCleansUpButReportsNoPartialSuccess(t *testing.T) {
+	l := newLoop(t, strings.ReplaceAll(`{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {tasks: [
+  {name: setup, SPEC}, {name: test, runAfter: [setup], SPEC}, {name: publish, runAfter: [test], SPEC}], finally: [
+  {name: teardown, params: [{name: p, value: $(tasks.setup.results.r) $(tasks.test.status)}], SPEC},
+  {name: link, params: [{name: p, value: $(tasks.publish.results.r)}], SPEC},
+  {name: rollback, when: [{input: $(tasks.publish.status), operator: notin, values: [Succeeded]}], SPEC},
+  {name: announce, params: [{name: p, value: $(tasks.status)}], SPEC}]}}`,
+		"SPEC", `taskSpec: {params: [{name: p, default: ""}], results: [{name: r}], steps: [{image: i}]}`))
+	l.complete(l.start(), "Failed", "setup Succeeded", "test Failed", "teardown Succeeded", "announce Failed")
+	for _, task := range []string{"link", "rollback", "announce"} {
+		l.expect("setup test teardown", "Left out: the finally task "+task+" uses the outcome of publish", "--failed")
+	}
+	l.expect("setup test", "selected only test, after setup\n", "--failed", "--skip=teardown")
+
+	l.complete(l.start(), "Failed", "setup Succeeded", "test Succeeded", "publish Failed")
+	l.expect("setup test publish teardown link rollback announce", "", "--failed")
+}
+
 func TestFailureCountsUntilItsTaskHasPassed(t *testing.T) {
 	l := newLoop(t, loopPipeline)
 	l.complete(l.start(), "Failed", "build Succeeded", "lint Failed", "test Failed 3.13")
 	l.complete(l.start("--skip=lint", "--skip=test[python=3.13]"), "Succeeded", "build Succeeded", "test Succeeded 3.12")
 	l.complete(l.start(), "Cancelled", "build TaskRunCancelled", "lint TaskRunCancelled")
-	l.expect("build lint test[python=3.13]", "", "--failed")
+	l.expect("build lint test[python=3.13] notify", "", "--failed")
 
 	l.write(".tekton/ci.yaml", strings.ReplaceAll(loopPipeline, "lint", "vet"))
 	l.complete(l.start("-p", "pythons=3.14"), "Succeeded", "build Succeeded", "vet Succeeded", "test Succeeded 3.14")
@@ -161,7 +179,8 @@ func TestFailedNamesNoCombinationThatSkipLeavesOut(t *testing.T) {
 	for i, python := range []string{"3.12", "3.13"} {
 		l.server.Apply(fmt.Sprintf("taskruns/team/%s-%d", run.Name, i+1), `spec: {params: [{name: os, value: mac}, {name: python, value: "`+python+`"}]}`)
 	}
-	l.expect("build test[os=mac python=3.12]", "selected only test[os=mac python=3.12], after build\n", "--failed", "--skip=test[python=3.13]")
+	l.expect("build test[os=mac python=3.12] notify", "selected only test[os=mac python=3.12], after build, and finally notify\n",
+		"--failed", "--skip=test[python=3.13]")
 }
 
 func TestUnquotedCombinationGetsAdvice(t *testing.T) {

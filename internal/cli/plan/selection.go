@@ -20,10 +20,11 @@ import (
 
 // A selection is the part of Arguments that selectTasks computes.
 type selection struct {
-	needed       []string           // the tasks that run because a task of --failed needs them
+	needed       []string           // the tasks that run because a task of --failed needs them, and those of finally
+	finally      []string           // the finally tasks that run after the tasks of --failed
 	onlyIn       []runspec.Selector // a matrix that one of these names keeps only the combinations that they match
 	skippedIn    []runspec.Selector // the combinations that --skip names
-	leftOutNotes []string           // the failed tasks that --failed does not run, and why
+	leftOutNotes []string           // the failed tasks and finally tasks that --failed does not run, and why
 }
 
 // IsPartial reports whether a flag leaves out tasks or combinations.
@@ -46,7 +47,8 @@ func (a *Arguments) selectTasks(set *definitions.Set) error {
 		}
 	}
 	owner := cmp.Or(definitions.PipelineOf(set.Inputs, set.Target), set.Target)
-	if spec := definitions.PipelineSpecOf(owner); len(a.Failed) > 0 && len(spec.Tasks) > 0 {
+	spec := definitions.PipelineSpecOf(owner)
+	if len(a.Failed) > 0 && len(spec.Tasks) > 0 {
 		if only = a.selectFailed(spec); len(only) == 0 {
 			return fmt.Errorf("--failed has no task to run: %s; remove the flag for a full run", strings.Join(a.leftOutNotes, "; "))
 		}
@@ -59,11 +61,38 @@ func (a *Arguments) selectTasks(set *definitions.Set) error {
 			a.onlyIn = append(a.onlyIn, s)
 		}
 	}
+	if len(a.Failed) > 0 {
+		a.addFinally(spec)
+	}
 	return nil
 }
 
+// addFinally adds the finally tasks to those of --failed, so that they clean up. It leaves out each that reports on a task which does not run
+// in full: that task has no results, and a status could announce a success that only part of the pipeline has had.
+func (a *Arguments) addFinally(spec *crds.PipelineSpec) {
+	if !slices.ContainsFunc(spec.Tasks, func(t crds.PipelineTask) bool { return !a.omitsByFlag(t.Name) }) {
+		return
+	}
+	for _, t := range spec.Finally {
+		if slices.Contains(a.Only, t.Name) || slices.Contains(a.Skip, t.Name) {
+			continue
+		}
+		i := slices.IndexFunc(spec.Tasks, func(other crds.PipelineTask) bool {
+			isPartial := a.omitsByFlag(other.Name) || len(selectorsOf(slices.Concat(a.onlyIn, a.skippedIn), other.Name)) > 0
+			return isPartial && runspec.ReportsOn(&t, other.Name)
+		})
+		if i < 0 {
+			a.finally = append(a.finally, t.Name)
+			continue
+		}
+		a.leftOutNotes = append(a.leftOutNotes, fmt.Sprintf("the finally task %s uses the outcome of %s, which does not run in full; to run it, pass --only %[1]s",
+			t.Name, spec.Tasks[i].Name))
+	}
+	a.needed = append(a.needed, a.finally...)
+}
+
 // selectFailed returns the names in a.Failed that run again, and sets a.needed. A task that depends on another failed task may publish or
-// report, so it is left for a later run. A finally task depends on all others.
+// report, so it is left for a later run. After other failed tasks, addFinally decides about a finally task.
 func (a *Arguments) selectFailed(spec *crds.PipelineSpec) (names []string) {
 	isIn := func(tasks []crds.PipelineTask, name string) bool {
 		return slices.ContainsFunc(tasks, func(t crds.PipelineTask) bool { return t.Name == runspec.Selector(name).Task() })
@@ -77,9 +106,10 @@ func (a *Arguments) selectFailed(spec *crds.PipelineSpec) (names []string) {
 		needs := runspec.WithNeeds(spec, []string{task})
 		return slices.ContainsFunc(a.Failed, func(failed string) bool {
 			other := runspec.Selector(failed).Task()
-			return other != task && slices.Contains(needs, other) || isIn(spec.Finally, name) && !isIn(spec.Finally, other)
+			return other != task && slices.Contains(needs, other)
 		})
 	}
+	taskFailed := slices.ContainsFunc(a.Failed, func(name string) bool { return isIn(spec.Tasks, name) })
 	var tasks []string
 	for _, name := range a.Failed {
 		switch {
@@ -87,6 +117,7 @@ func (a *Arguments) selectFailed(spec *crds.PipelineSpec) (names []string) {
 			a.leftOutNotes = append(a.leftOutNotes, name+" failed, but the pipeline no longer has a task of that name")
 		case isSkipped(name):
 			a.leftOutNotes = append(a.leftOutNotes, name+" failed, but --skip leaves it out")
+		case taskFailed && isIn(spec.Finally, name):
 		case waitsForFailure(name):
 			a.leftOutNotes = append(a.leftOutNotes, name+" failed, but it runs again only after the failed tasks before it have passed")
 		default:
@@ -112,9 +143,12 @@ func (p *Plan) NotFullRun() []string {
 		}
 	}
 	line := "Not a full run: --failed selected only " + strings.Join(failed, ", ")
-	needed := slices.DeleteFunc(slices.Clone(p.args.needed), p.args.omits)
+	needed := slices.DeleteFunc(slices.Clone(p.args.needed), func(task string) bool { return p.args.omits(task) || slices.Contains(p.args.finally, task) })
 	if len(needed) > 0 {
 		line += ", after " + strings.Join(needed, ", ")
+	}
+	if finally := slices.DeleteFunc(slices.Clone(p.args.finally), p.args.omits); len(finally) > 0 {
+		line += ", and finally " + strings.Join(finally, ", ")
 	}
 	return append(collect.Map(p.args.leftOutNotes, func(note string) string { return "Left out: " + note }), line)
 }

@@ -39,12 +39,21 @@ func eachDependency(spec *crds.PipelineSpec, visit func(task, need string)) {
 			visit(node.Name, g.Nodes[need].Name)
 		}
 		if node.Final {
-			own := *node.PipelineTask
-			own.Description, own.PipelineSpec = "", nil // a nested pipeline refers to its own tasks
-			text, _ := json.Marshal(own)                //nolint:errchkjson // the task was decoded from JSON
-			reference.EachTask(string(text), func(ref reference.Task) { visit(node.Name, ref.Task) })
+			eachReferredTask(*node.PipelineTask, func(task string) { visit(node.Name, task) })
 		}
 	}
+}
+
+// ReportsOn reports whether a finally task refers to a result or the status of task, or to $(tasks.status).
+func ReportsOn(finally *crds.PipelineTask, task string) (found bool) {
+	eachReferredTask(*finally, func(name string) { found = found || name == task || name == allTasks })
+	return found
+}
+
+func eachReferredTask(t crds.PipelineTask, visit func(task string)) {
+	t.Description, t.PipelineSpec = "", nil // a nested pipeline refers to its own tasks
+	text, _ := json.Marshal(t)              //nolint:errchkjson // the task was decoded from JSON
+	reference.EachTask(string(text), func(ref reference.Task) { visit(ref.Task) })
 }
 
 func reachable(spec *crds.PipelineSpec, from []string, edges map[string][]string) (tasks []string) {
