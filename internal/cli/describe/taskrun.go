@@ -341,7 +341,7 @@ func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) st
 	case t.Reason == "":
 		return "waiting for a controller to start it" + checkController
 	default:
-		return joinNonEmpty(": ", t.Reason, t.Message)
+		return logs.ConditionText(crds.Condition{Reason: t.Reason, Message: t.Message}, run.GetNamespace())
 	}
 }
 

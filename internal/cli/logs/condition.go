@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -111,22 +112,25 @@ func (p *logPrinter) printNoOutput(kind string, key types.NamespacedName, c crds
 	switch {
 	case p.OmitFailures && c.Status == corev1.ConditionFalse:
 	case len(p.Steps) > 0:
-		p.writer.notef("%s has no log for --step %s: %s", p.title(kind, key), strings.Join(p.Steps, ", "), conditionText(c))
+		p.writer.notef("%s has no log for --step %s: %s", p.title(kind, key), strings.Join(p.Steps, ", "), ConditionText(c, key.Namespace))
 	case len(p.Tasks) > 0 && !p.Failed && kind == crds.KindPipelineRun:
-		p.writer.notef("%s %s has no log for --task %s: %s", kind, key, strings.Join(p.Tasks, ", "), conditionText(c))
+		p.writer.notef("%s %s has no log for --task %s: %s", kind, key, strings.Join(p.Tasks, ", "), ConditionText(c, key.Namespace))
 	case p.Failed:
-		p.writer.notef("%s %s has no failed step: %s", kind, key, conditionText(c))
+		p.writer.notef("%s %s has no failed step: %s", kind, key, ConditionText(c, key.Namespace))
 	case c.Status == corev1.ConditionTrue:
-		p.writer.notef("%s %s has no log: %s", kind, key, conditionText(c))
+		p.writer.notef("%s %s has no log: %s", kind, key, ConditionText(c, key.Namespace))
 	default:
-		p.writer.notef("%s has no log yet: %s", p.title(kind, key), conditionText(c))
+		p.writer.notef("%s has no log yet: %s", p.title(kind, key), ConditionText(c, key.Namespace))
 	}
 }
 
-func conditionText(c crds.Condition) string {
+// ConditionText describes the condition of a run in a namespace.
+func ConditionText(c crds.Condition, namespace string) string {
 	switch {
 	case c.Reason == "":
 		return "no controller has reported a status"
+	case c.Reason == string(crds.TaskRunReasonPending) && cmp.Or(c.Message, c.Reason) == c.Reason: // Tekton's condition for a pod that gives no reason
+		return "its pod is still being scheduled or started; if this lasts, run kubectl get events -n " + namespace
 	case c.Message == "":
 		return c.Reason
 	default:

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"millrace/crds"
+	"millrace/test/util/require"
 )
 
 func TestWaitForANodeIsReportedOnceUnlessItIsRoutine(t *testing.T) {
@@ -34,5 +37,12 @@ func TestWaitForANodeIsReportedOnceUnlessItIsRoutine(t *testing.T) {
 				t.Errorf("after %s: got %q and %v, want %q", tc.wait, &progress, err, want)
 			}
 		})
+	}
+}
+
+func TestPendingWithoutAReasonGetsANextStep(t *testing.T) {
+	for _, message := range []string{"", "Pending"} {
+		require.Equal(t, ConditionText(crds.Condition{Reason: "Pending", Message: message}, "ci"),
+			"its pod is still being scheduled or started; if this lasts, run kubectl get events -n ci")
 	}
 }

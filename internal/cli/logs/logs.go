@@ -344,7 +344,7 @@ func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName,
 		}
 		if len(run.Status.RetriesStatus) <= attempt {
 			if awaitsRetry(run) {
-				p.writer.notef("%s is waiting: %s", p.title(crds.KindTaskRun, key), conditionText(run.Succeeded()))
+				p.writer.notef("%s is waiting: %s", p.title(crds.KindTaskRun, key), ConditionText(run.Succeeded(), key.Namespace))
 			}
 			p.printFailure(crds.KindTaskRun, key, run.Succeeded())
 			return run.Succeeded()

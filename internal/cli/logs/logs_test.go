@@ -257,7 +257,8 @@ func TestLogsWithoutFollowDoNotBlock(t *testing.T) {
 	s := newFakeCluster()
 	s.taskRuns["build"] = &crds.TaskRun{}
 	done(&s.taskRuns["build"].Status.Conditions, corev1.ConditionUnknown, "Pending", "")
-	wantLines(t, printed(t, s, Config{}), "-- TaskRun ci/build has no log yet: Pending")
+	wantLines(t, printed(t, s, Config{}),
+		"-- TaskRun ci/build has no log yet: its pod is still being scheduled or started; if this lasts, run kubectl get events -n ci")
 	s.taskRuns["build"] = run("build", "a", "b")
 	s.logs["build-pod/step-a"], s.logs["build-pod/step-b"] = strings.NewReader("so far\n"), nil
 	wantLines(t, printed(t, s, Config{}), "[a] so far")

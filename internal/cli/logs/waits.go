@@ -57,6 +57,6 @@ func (p *logPrinter) monitorWaits(ctx context.Context) {
 // reportCondition reports that a run waits with condition c. It leaves a routine wait to monitorWaits, if that knows more.
 func (p *logPrinter) reportCondition(kind string, key types.NamespacedName, c crds.Condition) {
 	if _, explained := p.explained.Load(key.Name); !explained || QuietPeriod(c) != RoutineWait {
-		p.reportWait(kind, key, conditionText(c))
+		p.reportWait(kind, key, ConditionText(c, key.Namespace))
 	}
 }
