@@ -493,10 +493,8 @@ func TestEarlierRunNeverYieldsALaterRunsFiles(t *testing.T) {
 	first.uploader.Volumes.Release(t.Context(), first.run)
 	require.Equal(t, n.start().volume, first.volume)
 	exported := newExecution(first.client, &plan.Plan{Run: first.run}, first.Options)
-	for _, err := range []error{first.download(t.Context()), exported.create(t.Context())} {
-		if !strings.Contains(fmt.Sprint(err), `the files of workspace "source" are gone, because a later run has reused its PVC`) {
-			t.Errorf("got %v", err)
-		}
+	for next, err := range map[string]error{"download from that later run": first.download(t.Context()), "upload them again": exported.create(t.Context())} {
+		require.Contains(t, fmt.Sprint(err), `the files of workspace "source" are gone, because a later run has reused its PVC`, next)
 	}
 }
 

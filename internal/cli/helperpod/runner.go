@@ -6,6 +6,7 @@
 package helperpod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,8 @@ type Runner struct {
 	*cluster.Client
 	command.Streams
 
-	HasOtherVolumes bool // the caller can try again without the helper's volumes, whose node may be full or gone
+	HasOtherVolumes bool   // the caller can try again without the helper's volumes, whose node may be full or gone
+	IfFilesGone     string // the next step that an error of CheckFilesKept gives; by default, another upload
 }
 
 // WithHelper creates the helper TaskRun, calls use with the running container, and then deletes the TaskRun.
@@ -76,7 +78,7 @@ func (r Runner) awaitHelper(ctx context.Context, name string) (c cluster.Contain
 			return false, err
 		}
 		if condition := helper.Succeeded(); message == "" && time.Since(start) > logs.QuietPeriod(condition) {
-			message = condition.Message
+			message = logs.ConditionText(condition, helper.Namespace)
 		}
 		if message != "" && message != reported {
 			reported = message
@@ -99,8 +101,8 @@ func (r Runner) CheckFilesKept(ctx context.Context, run metav1.Object, workspace
 		case err != nil:
 			return fmt.Errorf("read the PVC of workspace %q: %w", workspace, err)
 		case crds.UploadReplaced(run, claim):
-			return fmt.Errorf("the files of workspace %q are gone, because a later run has reused its PVC %s; "+
-				"upload them again with millrace run -w %[1]s=./DIR", workspace, claim.Name)
+			return fmt.Errorf("the files of workspace %q are gone, because a later run has reused its PVC %s; %s", workspace, claim.Name,
+				cmp.Or(r.IfFilesGone, "upload them again with millrace run -w "+workspace+"=./DIR"))
 		}
 	}
 	return nil
