@@ -291,6 +291,15 @@ const (
 	AnnotationEdits       = "millrace.dev/edits"           // the changed files that each step checks, as JSON; read by package taskrun
 )
 
+// The commands "millrace run" and "millrace rerun" write these annotations; see package identity. Admission does not check keys with this prefix,
+// so an older controller accepts them.
+const (
+	AnnotationRepository   = "cli.millrace.dev/repository"    // the git repository of the uploaded files, or else of the command's directory
+	AnnotationStartedIn    = "cli.millrace.dev/started-in"    // the checkout in which the command ran
+	AnnotationStartedBy    = "cli.millrace.dev/started-by"    // the user's name; only for display
+	AnnotationUploadedFrom = "cli.millrace.dev/uploaded-from" // the checkout that the files of AnnotationLocalSource come from; a rerun keeps it
+)
+
 // StatusEdits has a line for each step of a TaskRun that has checked the files in AnnotationEdits. "millrace run" reads it.
 const StatusEdits = "millrace.dev/edits-seen"
 

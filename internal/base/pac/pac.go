@@ -21,6 +21,7 @@ const (
 	TargetBranch = Prefix + "branch"
 	PullRequest  = Prefix + "pull-request"    // the number; a push can have one too, from PAC or from its YAML
 	GitSecret    = Prefix + "git-auth-secret" // the name of a Secret that only this run uses
+	Sender       = Prefix + "sender"          // the user who caused the event
 	RunName      = Prefix + "original-prname" // the run's name in .tekton
 
 	Prefix = "pipelinesascode.tekton.dev/"

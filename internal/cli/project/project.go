@@ -22,6 +22,7 @@ import (
 
 	"millrace/internal/base/utf8text"
 	"millrace/internal/cli/git"
+	"millrace/internal/cli/identity"
 	"millrace/internal/cli/worktree"
 )
 
@@ -62,6 +63,17 @@ func RepositoryOf(ctx context.Context, dir, home string) string {
 		return ""
 	}
 	return top
+}
+
+// Identity describes the checkout that contains dir. Outside a repository, dir itself is the checkout.
+func Identity(ctx context.Context, dir string, getenv func(string) string) identity.Identity {
+	dir, _ = worktree.Resolve(dir)
+	top := RepositoryOf(ctx, dir, getenv("HOME"))
+	id := identity.Identity{Checkout: identity.Key(cmp.Or(top, dir)), User: cmp.Or(git.In(dir).Line(ctx, "config", "user.name"), getenv("USER"))}
+	if top != "" {
+		id.Repository = cmp.Or(git.In(top).Checkout(ctx).URL, fmt.Sprintf("%s@%.8s", filepath.Base(top), id.Checkout))
+	}
+	return id
 }
 
 // Root returns the path of the working tree. It starts with "." or "/", as -w requires.

@@ -17,6 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/identity"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/origin"
@@ -44,9 +45,12 @@ func Source(ctx context.Context, client *cluster.Client, key types.NamespacedNam
 	return source, nil
 }
 
-// Create creates a copy of source. With onlyFailed, succeeded tasks are reused.
-func Create(ctx context.Context, client *cluster.Client, source *crds.PipelineRun, onlyFailed bool) (metav1.Object, error) {
-	created, err := client.CreateRun(ctx, copyForRerun(source, onlyFailed))
+// Create creates a copy of source. With onlyFailed, succeeded tasks are reused. The copy belongs to starter, and to the repository of source.
+func Create(ctx context.Context, client *cluster.Client, source *crds.PipelineRun, onlyFailed bool, starter identity.Identity) (metav1.Object, error) {
+	run := copyForRerun(source, onlyFailed)
+	starter.Repository = identity.Of(source).Repository
+	starter.Mark(run)
+	created, err := client.CreateRun(ctx, run)
 	if err != nil {
 		return nil, fmt.Errorf("create PipelineRun: %w", err)
 	}

@@ -63,7 +63,7 @@ internal/controller/webhook/certificate: [crds, test/simulation/apiserver, test/
 # The reconcilers.
 internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
 internal/objectstate: [crds, internal/base/mounted, test/util/require]
-internal/origin: [crds, internal/base/pac, test/util/require]
+internal/origin: [crds, internal/base/collect, internal/base/pac, test/util/require]
 internal/retrymemory: [crds, internal/base/collect, test/util/require]
 internal/stepusage: [crds]
 reconcile/call: [internal/base/fastjson, internal/base/partial]
@@ -241,8 +241,8 @@ internal/cli: [crds, fifo, handler, indexer, internal/base/secretmarks, internal
   internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download,
   internal/cli/cmd/initrepo, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight,
   internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why,
-  internal/cli/command, internal/cli/describe, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec,
-  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, reconcile, reflector,
+  internal/cli/command, internal/cli/describe, internal/cli/git, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec,
+  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, internal/origin, reconcile, reflector,
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
@@ -266,9 +266,9 @@ internal/cli/cmd/logs: [internal/cli/command, internal/cli/describe, internal/cl
 internal/cli/cmd/man: [internal/cli/command, internal/controller/config]
 internal/cli/cmd/preflight: [internal/cli/cluster, internal/cli/command, internal/cli/preflight, internal/controller/config, internal/controller/config/option]
 internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config/option, internal/controller/prune]
-internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/describe, internal/cli/logs, internal/cli/rerun, internal/cli/runarg]
-internal/cli/cmd/resources: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runspec,
-  internal/cli/usage, internal/controller/config/option, reconcile/call]
+internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/describe, internal/cli/logs, internal/cli/project, internal/cli/rerun, internal/cli/runarg]
+internal/cli/cmd/resources: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/project,
+  internal/cli/runarg, internal/cli/runspec, internal/cli/terminal, internal/cli/usage, internal/controller/config/option, reconcile/call]
 internal/cli/cmd/run: [crds, internal/base/collect, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions,
   internal/cli/describe, internal/cli/download, internal/cli/execute, internal/cli/lastrun, internal/cli/lint, internal/cli/live, internal/cli/logs,
   internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree,
@@ -282,9 +282,10 @@ internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, inte
 internal/cli/definitions: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/yamlread, internal/cli/git,
   internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
-  internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec, internal/cli/sleep,
-  internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/engine/taskrun/layout, internal/keptlog,
-  internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
+  internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs, internal/cli/runspec,
+  internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/engine/taskrun/layout,
+  internal/keptlog, internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden,
+  test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
@@ -292,10 +293,11 @@ internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, int
   internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets, internal/cli/upload,
   internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest, test/util/require,
   test/util/testserver]
-internal/cli/git: [test/util/filetest, test/util/require]
+internal/cli/git: [internal/cli/identity, test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/cli/git, internal/files/uploads, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   internal/engine/timing, internal/engine/variables, internal/runwarning, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/identity: [crds, internal/base/collect, internal/base/pac, test/util/require]
 internal/cli/lastrun: [crds, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/describe, internal/cli/lint,
   internal/cli/runspec, internal/cli/worktree]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
@@ -315,13 +317,13 @@ internal/cli/preflight: [crds, internal/api/defaulting,
   internal/cli/terminal, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/rerunplan, internal/engine/resolution,
   internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
-internal/cli/project: [internal/base/utf8text, internal/base/yamlread, internal/cli/git, internal/cli/worktree]
+internal/cli/project: [internal/base/utf8text, internal/base/yamlread, internal/cli/git, internal/cli/identity, internal/cli/worktree]
 internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/mounted, internal/base/pac,
-  internal/cli/cluster, internal/cli/command, internal/cli/runspec, internal/cli/terminal, internal/engine/pipelinerun, internal/engine/pipelinerun/runinfo,
-  internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/variables, internal/objectstate, internal/origin,
-  reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
-internal/cli/runarg: [internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/project, internal/cli/runspec, internal/cli/settings,
-  internal/controller/config/option]
+  internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/runspec, internal/cli/terminal, internal/engine/pipelinerun,
+  internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/variables,
+  internal/objectstate, internal/origin, reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
+internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/identity, internal/cli/project,
+  internal/cli/runspec, internal/cli/settings, internal/cli/terminal, internal/controller/config/option]
 internal/cli/runlist: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/describe, internal/cli/runspec,
   internal/cli/terminal, test/util/require]
 internal/cli/runspec: [crds, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/pac, internal/base/secretmarks,

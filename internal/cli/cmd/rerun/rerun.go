@@ -13,6 +13,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/describe"
 	"millrace/internal/cli/logs"
+	"millrace/internal/cli/project"
 	"millrace/internal/cli/rerun"
 	"millrace/internal/cli/runarg"
 )
@@ -54,7 +55,7 @@ func New(streams command.Streams) *cobra.Command {
 			if err := preview.Announce(streams.Err); err != nil {
 				return err
 			}
-			created, err := rerun.Create(c.Context(), client, source, failed)
+			created, err := rerun.Create(c.Context(), client, source, failed, project.Identity(c.Context(), ".", streams.Getenv))
 			if err != nil {
 				return err
 			}

@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/check"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
@@ -26,6 +28,7 @@ import (
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/settings"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/cli/worktree"
 )
 
 const long = "millrace run lints your files and creates one run, with the local definitions embedded. It follows the logs, prints a summary, " +
@@ -138,6 +141,7 @@ func (r *runner) checkAndExecute(ctx context.Context, this *round, options execu
 	if err != nil {
 		return err
 	}
+	r.identify(ctx, p)
 	report := check.Cluster(ctx, client, p)
 	if options.Warn(report.Warnings...); report.Blocked {
 		return errors.New(report.Message)
@@ -161,6 +165,18 @@ func (r *runner) checkAndExecute(ctx context.Context, this *round, options execu
 		return printErr
 	}
 	return err
+}
+
+// identify marks the run as one of the current checkout. If it uploads a directory, its repository and its caches are that directory's.
+func (r *runner) identify(ctx context.Context, p *plan.Plan) {
+	id := project.Identity(ctx, ".", r.Getenv)
+	if len(p.Uploads) > 0 {
+		i := slices.IndexFunc(p.Uploads, func(s worktree.Source) bool { return s.IsRepository })
+		files := project.Identity(ctx, p.Uploads[max(i, 0)].Root, r.Getenv)
+		id.Repository = files.Repository
+		p.Run.SetAnnotations(collect.Merged(p.Run.GetAnnotations(), map[string]string{crds.AnnotationUploadedFrom: files.Checkout}))
+	}
+	id.Mark(p.Run)
 }
 
 // printOutcome prints what -o or --detach promises on stdout.
