@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"millrace/internal/cli/git"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
@@ -32,7 +33,7 @@ func TestGuessedTagOrBranchOpensNoGuard(t *testing.T) {
 		onTarget = `{input: $(params.to), operator: in, values: [main]}`
 	)
 	for name, tc := range map[string]struct{ branch, events, when, want string }{
-		"tag":                      {"main", "pull_request", onTag, "<|local-0d6e4079|main>"},
+		"tag":                      {"main", "pull_request", onTag, "<|LOCAL|main>"},
 		"release branch":           {"release/1.0", "pull_request", onTag, "<|local-"},
 		"target of a push":         {"main", "push", onTag, "|local-base>"},
 		"target in a guard":        {"topic", "push, pull_request", onTarget, "|local-base>"},
@@ -43,6 +44,7 @@ func TestGuessedTagOrBranchOpensNoGuard(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := guardedProject(t, tc.branch, tc.events, tc.when)
+			tc.want = strings.Replace(tc.want, "LOCAL", git.In(".").Checkout(t.Context()).LocalBranch(), 1)
 			require.Contains(t, p.dryRun(0), tc.want)
 			require.Contains(t, p.dryRun(0, "-f", ".tekton", "-w", "source=."), tc.want)
 			require.Contains(t, p.dryRun(0, "--placeholder=git_tag=v1", "--placeholder=source_branch=a", "--placeholder=target_branch=b"), "<v1|a|b>")

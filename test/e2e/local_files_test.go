@@ -76,8 +76,8 @@ func (s space) laterRunsSendOnlyTheChange(cli string) {
 		return s.expectExit(command("-w", "source=./src,git=true", "--cache", "deps"), code)
 	}
 	// The steps never see the name of the default branch, which could open a guard.
-	const git = " ref: refs/heads/local-0d6e4079 'safe.directory=*'\n"
 	first := run("one", 0)
+	git := " ref: refs/heads/local-" + strings.TrimPrefix(regexp.MustCompile(`heads/local-\w{8}`).FindString(first), "heads/local-") + " 'safe.directory=*'\n"
 	s.expectParts(first, "starts without the cache deps", "] .git a b deps one b"+git)
 	s.expectParts(run("fail", 1), "to workspace source: 2 changed, ", "] .git a b deps fail b one"+git)
 	s.expectParts(s.cliOutput(cli, 1, "rerun", regexp.MustCompile(`loop-\w+`).FindString(first)), "a later run has reused the PVC")

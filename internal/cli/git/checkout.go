@@ -7,12 +7,16 @@ import (
 	"fmt"
 	"net/url"
 	"path"
+	"path/filepath"
 	"regexp"
 	"strings"
+
+	"millrace/internal/cli/identity"
 )
 
 // A Checkout describes the commit that a work tree is on. What is unknown is empty.
 type Checkout struct {
+	ID                    string // see Client.ID
 	Commit, Time          string
 	Head                  string // differs from Commit if that is a generated commit of the changes
 	Changed               bool   // the work tree differs from Head; only package worktree sets it
@@ -35,19 +39,27 @@ func (c Client) Checkout(ctx context.Context) (found Checkout) {
 		}
 	}
 	found.Commit, found.Time, _ = strings.Cut(c.Line(ctx, "log", "-1", "--no-show-signature", "--format=%H %ct"), " ")
-	found.Head = found.Commit
+	found.ID, found.Head = c.ID(ctx), found.Commit
 	remoteRefs := "refs/remotes/" + remote + "/"
 	found.Branch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", "HEAD"), "refs/heads/")
 	found.DefaultBranch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", remoteRefs+"HEAD"), remoteRefs)
 	return found
 }
 
+// ID returns the identity.Key of the work tree that contains c.Dir, or else of that directory.
+func (c Client) ID(ctx context.Context) string {
+	dir, _ := filepath.Abs(c.Dir) // git cannot run in a directory that these calls fail for
+	dir, _ = filepath.EvalSymlinks(dir)
+	return identity.Key(cmp.Or(c.Line(ctx, "rev-parse", "--show-toplevel"), dir))
+}
+
 // LocalBase is the name under which a local run gets the default branch, if the real name could start a guarded task.
 const LocalBase = "local-base"
 
 // LocalBranch returns the name under which a local run gets the current branch. It hides the real name, which a guard may match even in part.
+// Each checkout gets another name, so that a concurrency group for each branch does not hold the runs of two checkouts.
 func (c Checkout) LocalBranch() string {
-	return fmt.Sprintf("local-%.4x", sha256.Sum256([]byte(c.Branch)))
+	return fmt.Sprintf("local-%.4x", sha256.Sum256([]byte(c.ID+c.Branch)))
 }
 
 // scpAddress matches git's short form of an SSH address, [USER@]HOST:PATH.

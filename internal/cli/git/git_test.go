@@ -43,6 +43,6 @@ func TestVariablesOfAGitHookDoNotChangeTheCheckout(t *testing.T) {
 	got.Remotes = slices.Compact(got.Remotes)
 	require.Equal(t, got, Checkout{
 		Commit: strings.TrimSpace(commit), Head: strings.TrimSpace(commit), Time: "1700000000", Branch: "topic",
-		URL: "https://host/o/app", Remotes: []string{"https://host/a/fork", "https://host/o/app"},
+		ID: In(".").ID(t.Context()), URL: "https://host/o/app", Remotes: []string{"https://host/a/fork", "https://host/o/app"},
 	})
 }
