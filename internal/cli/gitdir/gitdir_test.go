@@ -149,7 +149,7 @@ func TestHeadLeavesTheDefaultBranch(t *testing.T) {
 		local := t.TempDir()
 		shell(t, local, "git clone -qb "+branch+" "+origin+" .; echo edit >a")
 		uploaded, _ := upload(t, local, t.TempDir(), MaxCommits)
-		guessed := git.Checkout{Branch: branch}.LocalBranch()
+		guessed := git.In(local).Checkout(t.Context()).LocalBranch()
 		got := shell(t, uploaded, "git diff --name-only origin/"+git.LocalBase+"..."+guessed+"; git branch --show-current")
 		require.Contains(t, got, "a\n"+want)
 	}

@@ -18,7 +18,7 @@ const originHead = "refs/remotes/origin/HEAD"
 type state struct {
 	objectsDir, indexFile string
 	isSHA256, sparse      bool
-	config                string
+	config, checkoutID    string
 
 	head, time string            // the commit, or "" on an unborn branch, and its time
 	merged     []string          // the other parents, during a merge
@@ -32,6 +32,7 @@ type state struct {
 }
 
 func readState(ctx context.Context, workTree string) (*state, error) {
+	checkoutID := git.In(workTree).ID(ctx)
 	git := userRunner(workTree)
 	paths := strings.Split(git.run(ctx, "", "rev-parse", "--show-cdup",
 		"--git-path", "objects", "--git-path", "index", "--git-path", "shallow", "--git-path", "MERGE_HEAD"), "\n")
@@ -48,6 +49,7 @@ func readState(ctx context.Context, workTree string) (*state, error) {
 	shallow, _ := os.ReadFile(paths[3]) // only a shallow clone has this file
 	merged, _ := os.ReadFile(paths[4])  // likewise for a merge
 	s := &state{objectsDir: paths[1], indexFile: paths[2], shallow: strings.Fields(string(shallow)), merged: strings.Fields(string(merged))}
+	s.checkoutID = checkoutID
 	s.readRefs(ctx, git)
 	s.readSettings(ctx, git)
 	return s, git.err
@@ -92,7 +94,7 @@ func (s *state) readRefs(ctx context.Context, git *runner) {
 func (s *state) moveHead(commit string, hideBranch bool) {
 	const heads, origin = "refs/heads/", "refs/remotes/origin/"
 	branch := strings.TrimPrefix(s.symrefs["HEAD"], heads)
-	local := git.Checkout{Branch: branch}.LocalBranch()
+	local := git.Checkout{ID: s.checkoutID, Branch: branch}.LocalBranch()
 	if s.usersHead, s.head = s.head, commit; commit == "" {
 		return
 	}

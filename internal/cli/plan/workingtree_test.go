@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/internal/base/collect"
+	"millrace/internal/cli/git"
 	"millrace/test/util/require"
 )
 
@@ -306,7 +307,8 @@ func TestWorkingTreeAsksOnlyForSecretsAndSettings(t *testing.T) {
 		  workspaces: [{name: ws}, {name: netrc}, {name: maven-repo}, {name: docker-config}]}]}`)
 	report, _ := substitute(t, files, Arguments{})
 	require.Equal(t, report, `Running PipelineRun "r" from stdin on your files (-w ws=.,git=true), leaving out task "fetch"
-Supplied -p rev=`+commit+` -p git-branch=local-23d611a6 -w maven-repo=new-pvc:1Gi, and nothing for the optional workspace "netrc", number
+Supplied -p rev=`+commit+` -p git-branch=`+git.In(".").Checkout(t.Context()).LocalBranch()+
+		` -w maven-repo=new-pvc:1Gi, and nothing for the optional workspace "netrc", number
 error: PipelineRun "r" requires the param "image"; pass -p image=VALUE
 PipelineRun "r" requires the workspace "docker-config"; pass -w docker-config=SOURCE, where SOURCE is `+WorkspaceSources)
 }
