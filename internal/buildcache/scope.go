@@ -43,7 +43,7 @@ func ScopeOf(o origin.Origin) Scope {
 
 func (s Scope) String() string {
 	if s.Kind == origin.Unnamed {
-		return "runs without a branch"
+		s.Kind = "runs without a branch"
 	}
 	if s.isTag() {
 		s.Kind, s.Name = origin.Tag, strings.TrimPrefix(s.Name, origin.TagPrefix)

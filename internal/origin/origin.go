@@ -29,7 +29,7 @@ const (
 	Branch      Kind = "branch"
 	Tag         Kind = "tag"
 	PullRequest Kind = "pull request"
-	Local       Kind = "local"   // files that "millrace run" uploaded
+	Local       Kind = "local"   // files that "millrace run" uploaded; the name identifies their checkout
 	Unnamed     Kind = "unnamed" // a user's run that names no branch, and so may be a copy of any run
 	Unknown     Kind = "unknown"
 )
@@ -57,7 +57,7 @@ func (c Creator) String() string {
 
 // A Source names the code that a run builds.
 type Source struct {
-	Project string `json:"project,omitempty"` // the Repository of Pipelines-as-Code, or else crds.AnnotationCacheProject
+	Project string `json:"project,omitempty"` // the Repository of Pipelines-as-Code, or else crds.AnnotationCacheProject or crds.AnnotationRepository
 	Kind    Kind   `json:"kind"`
 	Name    string `json:"name,omitempty"`
 	Target  string `json:"target,omitempty"` // the branch that a pull request would change
@@ -156,7 +156,7 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	case pac.Created(run):
 		o = fromPAC(run.GetAnnotations())
 	case run.GetAnnotations()[crds.AnnotationLocalSource] != "":
-		o = Origin{Kind: Local, Creator: creator}
+		o = Origin{Kind: Local, Name: fmt.Sprintf("%.12s", run.GetAnnotations()[crds.AnnotationUploadedFrom]), Creator: creator}
 	case writtenForPAC(run):
 		o = unknown(creator, copyOfPAC)
 	case named:
@@ -169,13 +169,23 @@ func fromMetadata(run metav1.Object, unnamed Origin) Origin {
 	if triggered && o.Kind == Unknown { // a trigger for pushes must not reuse the tasks of one for pull requests
 		o.Name = "(trigger " + Trigger(run) + ")"
 	}
-	if project := strings.TrimSpace(run.GetAnnotations()[crds.AnnotationCacheProject]); !pac.Created(run) && !hasVariable(project) {
-		o.Project = limited(project)
+	if !pac.Created(run) {
+		o.Project = declaredProject(run)
+	}
+	if o.Project == "" && (o.Kind == Local || o.Kind == Unnamed) { // a run joins the branches of a repository only if the user says so
+		o.Project = limited(run.GetAnnotations()[crds.AnnotationRepository])
 	}
 	if named && strings.TrimSpace(branch) == "" {
 		return o.distrust(emptyBranch)
 	}
 	return o
+}
+
+func declaredProject(run metav1.Object) string {
+	if project := strings.TrimSpace(run.GetAnnotations()[crds.AnnotationCacheProject]); !hasVariable(project) {
+		return limited(project)
+	}
+	return ""
 }
 
 // LacksProject reports whether a top-level run with this origin could build any git repository. One trigger can serve many

@@ -70,7 +70,7 @@ func Undecided(run metav1.Object, status map[string]string) bool {
 func Reads(key string) bool {
 	return isTrigger(key) || slices.Contains([]string{
 		labelEventListener, labelTrigger, crds.LabelPipelineRun, crds.AnnotationCacheBranch, crds.AnnotationLocalSource,
-		crds.AnnotationCacheProject, crds.AnnotationCopied, crds.LabelDashboardRerunOf,
+		crds.AnnotationCacheProject, crds.AnnotationCopied, crds.LabelDashboardRerunOf, crds.AnnotationRepository, crds.AnnotationUploadedFrom,
 		pac.Repository, pac.PullRequest, pac.SourceBranch, pac.TargetBranch, pac.URL, pac.SourceURL, pac.EventType, pac.GitProvider,
 	}, key)
 }
@@ -95,7 +95,8 @@ func (o Origin) LimitCopy(copied *metav1.ObjectMeta) {
 	case own.Untrusted != "", own.SameTrust(o):
 	case own.Kind == Unnamed && o == fromBranchName(User, "main"):
 		// Release 0.7.0 stored this origin for every run that named no branch. If it is the namespace's default, the copy gets it too.
-	case own.Kind == Unnamed && named && o.Creator != PAC && o.Project == own.Project && o.Untrusted == "": // the original had the namespace's default
+	case own.Kind == Unnamed && named && o.Creator != PAC && o.Project == declaredProject(copied) && o.Untrusted == "":
+		// The original had the namespace's default.
 		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCacheBranch, o.ref())
 	default:
 		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCacheBranch, "")
