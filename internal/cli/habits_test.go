@@ -52,15 +52,15 @@ func TestListWatchPrintsOnlyTheRunsThatChange(t *testing.T) {
 	defer cancel()
 	var rows []string
 	out := writerFunc(func(text []byte) {
-		if rows = append(rows, strings.Fields(string(text))...); strings.Contains(string(text), "taskrun/a") && len(rows) < 18 {
+		if rows = append(rows, strings.Fields(string(text))...); strings.Contains(string(text), "taskrun/a") && len(rows) < 24 {
 			server.Apply("taskruns/team/b", `status: {conditions: [{type: Succeeded, status: Unknown, reason: Running}]}`)
 		} else if strings.Contains(string(text), "Running") {
 			cancel()
 		}
 	})
 	App{}.Execute(ctx, []string{"list", "-w", "--kubeconfig", kubeconfig}, func(string) string { return "" }, out, io.Discard)
-	require.Equal(t, []string{rows[0], rows[6], rows[12], rows[18], rows[19], fmt.Sprint(len(rows))},
-		[]string{"RUN", "taskrun/b", "taskrun/a", "taskrun/b", "Running", "24"})
+	require.Equal(t, []string{rows[0], rows[8], rows[16], rows[24], rows[25], fmt.Sprint(len(rows))},
+		[]string{"RUN", "taskrun/b", "taskrun/a", "taskrun/b", "Running", "32"})
 }
 
 type writerFunc func([]byte)

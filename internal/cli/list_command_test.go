@@ -65,15 +65,15 @@ func TestListShowsRevisionsAndRetries(t *testing.T) {
 	require.Equal(t, errOut, "")
 	require.Equal(t, len(server.TakeRequests()), 5) // two kinds of top-level runs, and three kinds of children
 	require.Contains(t, regexp.MustCompile(` +(\S+ +30m +)?`).ReplaceAllString(out, " "),
-		"RUN STATUS AGE DURATION BRANCH COMMIT\n",
-		"pipelinerun/pull Succeeded (retried) #12 fix abcdef0\n",
-		"pipelinerun/merged Succeeded main abcdef0\n",
-		"pipelinerun/tagged Succeeded v1 (tag) abcdef0\n",
-		"pipelinerun/local Succeeded wip (local) 0123456+\n",
-		"pipelinerun/nested Succeeded (retried) - -\n",
-		"pipelinerun/custom Succeeded (retried) #7 -\n",
-		"pipelinerun/failed PipelineRunTimeout - -\n",
-		"taskrun/task Succeeded (retried) - -\n")
+		"RUN STATUS AGE DURATION BRANCH COMMIT REPOSITORY USER\n",
+		"pipelinerun/pull Succeeded (retried) #12 fix abcdef0 r -\n",
+		"pipelinerun/merged Succeeded main abcdef0 u -\n",
+		"pipelinerun/tagged Succeeded v1 (tag) abcdef0 r -\n",
+		"pipelinerun/local Succeeded wip (local) 0123456+ - -\n",
+		"pipelinerun/nested Succeeded (retried) - - - -\n",
+		"pipelinerun/custom Succeeded (retried) #7 - - -\n",
+		"pipelinerun/failed PipelineRunTimeout - - - -\n",
+		"taskrun/task Succeeded (retried) - - - -\n")
 }
 
 func TestListFiltersRuns(t *testing.T) {

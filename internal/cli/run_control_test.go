@@ -70,10 +70,10 @@ func TestListShowsUnfinishedAndLatestRuns(t *testing.T) {
 	server.Apply("taskruns/other/elsewhere", "spec: {}")
 	age := regexp.MustCompile(` +\d\w* +(30m|-)`)
 	for flags, want := range map[string]string{
-		"--limit=2": "pipelinerun/b-259 Succeeded 30m - - pipelinerun/b-258 Succeeded 30m - - pipelinerun/a-unfinished Pending - - - " +
+		"--limit=2": "pipelinerun/b-259 Succeeded 30m - - - - pipelinerun/b-258 Succeeded 30m - - - - pipelinerun/a-unfinished Pending - - - - - " +
 			"Showing 3 of 261 runs; raise --limit to see more",
 		"-n other":     "taskrun/elsewhere Pending -",
-		"-A --limit=0": "taskrun/elsewhere Pending - - - other",
+		"-A --limit=0": "taskrun/elsewhere Pending - - - - - other",
 		"-n empty":     "Namespace empty has no runs",
 	} {
 		code, out, errOut := runCLI(t, nil, append([]string{"list", "--kubeconfig", kubeconfig}, strings.Fields(flags)...)...)

@@ -26,6 +26,7 @@ var variableOutput = []struct {
 	{regexp.MustCompile(`  \d+Mi(  +\S+  +\S+  +)(\d+m|-)  `), "  NMi${1}Nm  "}, // what a step used, around its memory request and limit
 	{regexp.MustCompile(`\{cpu: \d+m,`), "{cpu: Nm,"},
 	{regexp.MustCompile(` +`), " "},
+	{regexp.MustCompile(`(?m)^(pipelinerun/.* - - -) .+$`), "$1 USER"}, // a row of millrace list
 }
 
 // stableOutput replaces the generated names, times and timeline bars in a command's output.

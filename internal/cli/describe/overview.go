@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/pac"
+	"millrace/internal/cli/identity"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/origin"
 )
@@ -20,6 +21,8 @@ type Overview struct {
 	CreationTime   time.Time `json:"creationTime,omitzero"`
 	CompletionTime time.Time `json:"completionTime,omitzero"`
 
+	Repository  string `json:"repository,omitempty"`
+	StartedBy   string `json:"startedBy,omitempty"`
 	Branch      string `json:"branch,omitempty"` // for a pull request, its source branch
 	Tag         string `json:"tag,omitempty"`
 	PullRequest string `json:"pullRequest,omitempty"`
@@ -33,7 +36,8 @@ type Overview struct {
 
 // overviewOf returns the Overview of a run. root is the run's tree.
 func overviewOf(run metav1.Object, root *Task) Overview {
-	o := Overview{CreationTime: run.GetCreationTimestamp().UTC()}
+	id := identity.Of(run)
+	o := Overview{CreationTime: run.GetCreationTimestamp().UTC(), Repository: id.Repository, StartedBy: id.User}
 	switch run := run.(type) {
 	case *crds.PipelineRun:
 		o.Pipeline, o.CompletionTime = runspec.PipelineName(run), timeOf(run.Status.CompletionTime)

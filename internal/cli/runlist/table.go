@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -13,6 +14,9 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/terminal"
 )
+
+// server matches the part of a repository's URL that the table omits.
+var server = regexp.MustCompile(`^\w+://[^/]*/`)
 
 // A Table selects the optional parts of a printed list.
 type Table struct{ Header, Namespace bool }
@@ -28,14 +32,15 @@ func (t Table) Print(out io.Writer, runs []Run, now time.Time) error {
 		_, _ = fmt.Fprintln(table, strings.Join(cells, "\t")) // Flush reports the error
 	}
 	if t.Header {
-		row("NAMESPACE", "RUN", "STATUS", "AGE", "DURATION", "BRANCH", "COMMIT")
+		row("NAMESPACE", "RUN", "STATUS", "AGE", "DURATION", "BRANCH", "COMMIT", "REPOSITORY", "USER")
 	}
 	for _, run := range runs {
 		took := ""
 		if !run.StartTime.IsZero() {
 			took = duration.HumanDuration(max(0, cmp.Or(run.CompletionTime, now).Sub(run.StartTime)))
 		}
-		row(run.Namespace, run.Argument(), run.status(), duration.HumanDuration(max(0, now.Sub(run.CreationTime))), took, run.branch(), run.commit())
+		age := duration.HumanDuration(max(0, now.Sub(run.CreationTime)))
+		row(run.Namespace, run.Argument(), run.status(), age, took, run.branch(), run.commit(), server.ReplaceAllString(run.Repository, ""), run.StartedBy)
 	}
 	return table.Flush()
 }
