@@ -19,8 +19,11 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
+	"millrace/internal/cli/identity"
+	"millrace/internal/cli/project"
 	"millrace/internal/cli/runarg"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/usage"
 	"millrace/internal/controller/config/option"
 	"millrace/reconcile/call"
@@ -33,7 +36,7 @@ func New(streams command.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "resources PIPELINE [flags]",
 		Short: "advise CPU and memory for a pipeline's steps",
-		Long: "millrace resources combines what the steps used in all kept runs of a pipeline, and prints resources to paste\n" +
+		Long: "millrace resources combines what the steps used in the kept runs of one repository's pipeline, and prints resources to paste\n" +
 			"into a PipelineRun. PIPELINE names a Pipeline, a check of Pipelines-as-Code, or one of the runs. It changes nothing.",
 		Example: "  millrace resources ci\n  millrace resources pipelinerun/ci-x7k2p -o json",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -57,7 +60,7 @@ func New(streams command.Streams) *cobra.Command {
 }
 
 func advise(ctx context.Context, streams command.Streams, client *cluster.Client, name, format string) error {
-	runs, err := findRuns(ctx, client, name)
+	runs, err := findRuns(ctx, streams, client, name)
 	if err != nil {
 		return err
 	}
@@ -111,19 +114,34 @@ const (
 
 type run = metav1.PartialObjectMetadata
 
-// findRuns returns the top-level runs of a pipeline. name may also be that of a run.
-func findRuns(ctx context.Context, client *cluster.Client, name string) (runs []*run, _ error) {
+// findRuns returns the top-level runs of a pipeline in one repository. name may also be that of a run.
+func findRuns(ctx context.Context, streams command.Streams, client *cluster.Client, name string) (runs []*run, _ error) {
 	if err := cluster.EachTopLevel(ctx, client, []string{crds.KindPipelineRun}, func(_ string, r *run) { runs = append(runs, r) }); err != nil {
 		return nil, err
 	}
+	repository := project.Identity(ctx, ".", streams.Getenv).Repository
 	if i := slices.IndexFunc(runs, func(r *run) bool { return r.Name == name }); i >= 0 {
-		name = runspec.PipelineName(runs[i])
+		name, repository = runspec.PipelineName(runs[i]), identity.Of(runs[i]).Repository
 	}
 	if runs = slices.DeleteFunc(runs, func(r *run) bool { return runspec.PipelineName(r) != name }); len(runs) == 0 {
 		return nil, fmt.Errorf("namespace %s has no top-level pipeline named %s: pass a PipelineRun that millrace list shows; %s",
 			client.Namespace, name, elsewhere)
 	}
-	return runs, nil
+	byRepository := map[string][]*run{}
+	for _, r := range runs {
+		of := identity.Of(r).Repository
+		byRepository[of] = append(byRepository[of], r)
+	}
+	switch own := byRepository[repository]; {
+	case len(byRepository) == 1:
+		return runs, nil
+	case len(own) > 0:
+		streams.Printf("Using only the runs of %s (%d of %d)\n", terminal.Plain(cmp.Or(repository, "no known repository"), ""), len(own), len(runs))
+		return own, nil
+	default:
+		return nil, fmt.Errorf("several repositories have a pipeline named %s; pass one of the runs that millrace list --pipeline %[1]s %s shows",
+			name, client.ScopeFlags())
+	}
 }
 
 // listTaskRuns returns the runs' TaskRuns, oldest first.
