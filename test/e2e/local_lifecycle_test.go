@@ -40,7 +40,15 @@ func (s space) localInput(name string) string {
 
 func (s space) cliOutput(cli string, code int, args ...string) string {
 	s.t.Helper()
-	return s.expectExit(exec.CommandContext(s.t.Context(), cli, append(args, "-n", s.ns)...), code)
+	return s.outputIn("", cli, code, args...)
+}
+
+// outputIn is like cliOutput, in the directory of a project.
+func (s space) outputIn(dir, cli string, code int, args ...string) string {
+	s.t.Helper()
+	cmd := exec.CommandContext(s.t.Context(), cli, append(args, "-n", s.ns)...)
+	cmd.Dir = dir
+	return s.expectExit(cmd, code)
 }
 
 func (s space) closedPipeDeletesTheUnstartedRun(cli string) {
@@ -95,10 +103,10 @@ func (s space) uploadsDoNotPileUp(cli string) {
 	s.must("create", "quota", "q", "--hard=persistentvolumeclaims=1")
 	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
 	input := s.localInput("upload-pvc-never-cleaned")
-	_, annotated := s.project(cli, input, "echo text >a")
+	checkout, annotated := s.project(cli, input, "echo text >a")
 	s.expectParts(s.expectExit(annotated("-w", "source=./src", "--out", "source:a=."), 0), "Downloaded 1 file")
 	s.expectOutput(s.must("get", "pvc", "-o", "name"), "")
-	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last"), `the PVC of the uploaded workspace "source" has been deleted`)
+	s.expectParts(s.outputIn(checkout, cli, 1, "rerun", "--last"), `the PVC of the uploaded workspace "source" has been deleted`)
 	s.must("wait", "quota/q", "--for=jsonpath={.status.used.persistentvolumeclaims}=0", "--timeout="+patience.String())
 
 	// A new upload of a directory replaces the PVC of its earlier run that succeeded. The PVC of a failed run is kept.
@@ -113,16 +121,16 @@ func (s space) uploadsDoNotPileUp(cli string) {
 
 func (s space) rerunNamesTheEarlierUpload(cli string) {
 	input := s.localInput("rerun-uses-modified-upload")
-	_, command := s.project(cli, input, "echo ugly >a.txt")
+	dir, command := s.project(cli, input, "echo ugly >a.txt")
 	s.expectExit(command("-w", "source=./src"), 1)
-	s.expectParts(s.cliOutput(cli, 1, "rerun", "--last", "-f"), `a.txt" in the workspace "source" changed while task "check" ran`)
+	s.expectParts(s.outputIn(dir, cli, 1, "rerun", "--last", "-f"), `a.txt" in the workspace "source" changed while task "check" ran`)
 	s.must("delete", "pipelineruns,pvc", "--all", "--cascade=foreground")
 
-	_, command = s.project(cli, strings.Replace(input, "echo pretty > a.txt", ":", 1), "echo ugly >a.txt")
+	dir, command = s.project(cli, strings.Replace(input, "echo pretty > a.txt", ":", 1), "echo ugly >a.txt")
 	s.expectExit(command("-w", "source=./src"), 1)
 	const warning = `Warning: the workspace "source" holds an earlier upload, which earlier tasks may have changed; ` +
 		"to test your local files, use millrace run\n"
-	if out := s.cliOutput(cli, 1, "rerun", "--last", "-f"); strings.Count(out, warning) != 2 || !strings.HasSuffix(out, warning) {
+	if out := s.outputIn(dir, cli, 1, "rerun", "--last", "-f"); strings.Count(out, warning) != 2 || !strings.HasSuffix(out, warning) {
 		s.t.Errorf("the warning is not both before and after the log:\n%s", out)
 	}
 	s.expectOutput(s.field("pvc", "{.items[*].metadata.ownerReferences[*].name}"), s.field("pipelineruns", "{.items[*].metadata.name}"))
@@ -151,13 +159,13 @@ func (s space) editedTaskInTheClusterIsNamed(cli string) {
   steps: [{name: s, image: busybox, script: seq 3, env: [{name: T, valueFrom: {secretKeyRef: {name: api, key: token}}}]}]}}`
 	s.create(task)
 	s.must("create", "secret", "generic", "api", "--from-literal=other=x")
-	_, command := s.project(cli, runYAML("TaskRun", "r", "taskRef: {name: unit}, workspaces: [{name: source, emptyDir: {}}]"),
+	dir, command := s.project(cli, runYAML("TaskRun", "r", "taskRef: {name: unit}, workspaces: [{name: source, emptyDir: {}}]"),
 		"echo '"+strings.Replace(task, "seq 3", "exit 1", 1)+"' >unit.yaml")
 	s.expectParts(s.expectExit(command("-w", "source=./src", "--clone-task=auto"), 1), `Secret "api": add the key token`)
 	s.must("patch", "secret", "api", "-p", `{"stringData": {"token": "x"}}`)
 	s.expectParts(s.expectExit(command("-w", "source=./src"), 1),
 		`the cluster's Task "unit" instead of src/unit.yaml: they differ`, "did not test your changes")
-	_, lines, _ := strings.Cut(s.cliOutput(cli, 0, "logs", "--last", "--tail=2"), "\n")
+	_, lines, _ := strings.Cut(s.outputIn(dir, cli, 0, "logs", "--last", "--tail=2"), "\n")
 	s.expectOutput(lines, "[s] 2\n[s] 3\n")
 	s.expectParts(s.cliOutput(cli, 0, "list", "-o", "yaml"), "- kind: TaskRun\n", "reason: Succeeded")
 }

@@ -46,7 +46,7 @@ type Flags struct {
 // AddFlags adds the flags of a cluster.Flags, and --last.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	f.AddNamespaceFlags(flags)
-	flags.BoolVarP(&f.last, "last", "L", false, "select the newest run in the namespace that is not part of a PipelineRun")
+	flags.BoolVarP(&f.last, "last", "L", false, "select the newest run in the namespace, except those that were started in another checkout")
 }
 
 // Last reports whether --last is set.
@@ -101,11 +101,7 @@ func (f *Flags) Resolve(ctx context.Context, streams command.Streams, args []str
 	}
 	f.UseProjectCluster(ctx, streams, strings.Join(args, ""), true)
 	if f.last {
-		ref, err := f.newestRun(ctx)
-		if err == nil {
-			streams.Printf("Using %s %s\n", ref.Kind, ref.Key)
-		}
-		return ref, err
+		return f.newestRun(ctx, streams)
 	}
 	ref, err := f.parse(ctx, args[0])
 	if err != nil {
@@ -160,31 +156,6 @@ func (f *Flags) runExists(ctx context.Context, key types.NamespacedName) bool {
 		_, err := cluster.Read[metav1.PartialObjectMetadata](ctx, client.RunRequest(client.API.Get(), kind).Name(key.Name))
 		return err == nil
 	})
-}
-
-// newestRun returns the top-level run that was created last. It lists only metadata, and the API server omits the children of PipelineRuns.
-//
-// Creation times are whole seconds. Within a second, a PipelineRun wins, and then the last name.
-func (f *Flags) newestRun(ctx context.Context) (Ref, error) {
-	client, err := f.ConnectCurrent(io.Discard)
-	if err != nil {
-		return Ref{}, err
-	}
-	var newest Ref
-	var created metav1.Time
-	kinds := complete.RunKinds(f.OnlyKind)
-	err = cluster.EachTopLevel(ctx, client, kinds, func(kind string, run *metav1.PartialObjectMetadata) {
-		if !run.CreationTimestamp.Before(&created) {
-			newest, created = Ref{kind, types.NamespacedName{Namespace: run.Namespace, Name: run.Name}}, run.CreationTimestamp
-		}
-	})
-	if err != nil {
-		return Ref{}, fmt.Errorf("--last: %w", err)
-	}
-	if newest.Kind == "" {
-		return Ref{}, fmt.Errorf("--last: namespace %s has no %s; select another with --namespace", client.Namespace, strings.Join(kinds, " or "))
-	}
-	return newest, nil
 }
 
 // Open is like Resolve, and also returns a client for the run's namespace.

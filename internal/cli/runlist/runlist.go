@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
@@ -50,9 +49,7 @@ func List(ctx context.Context, client *cluster.Client, filter *Filter) (runs []R
 	}
 	err := cluster.Each(ctx, request(crds.KindTaskRun), func(run *crds.TaskRun) {
 		// A TaskRun that belongs to a run, but is not one of its tasks, copies that run's files.
-		if !slices.ContainsFunc(run.OwnerReferences, func(o metav1.OwnerReference) bool {
-			return o.Kind == crds.KindPipelineRun || o.Kind == crds.KindTaskRun
-		}) {
+		if !slices.ContainsFunc(run.OwnerReferences, runspec.IsRun) {
 			add(run)
 		}
 	})

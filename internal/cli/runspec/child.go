@@ -60,3 +60,8 @@ func StartFailure(message string) (step string, ok bool) {
 	}
 	return match[1] + match[2], true
 }
+
+// IsRun reports whether an owner is a PipelineRun or a TaskRun.
+func IsRun(owner metav1.OwnerReference) bool {
+	return owner.Kind == crds.KindPipelineRun || owner.Kind == crds.KindTaskRun
+}
