@@ -112,7 +112,8 @@ func TestFailedSelectsWhatHasNotPassedSince(t *testing.T) {
 	run := l.start()
 	l.expect("", "has not completed; wait for it, or run millrace cancel pipelinerun/"+run.Name, "--failed")
 	l.complete(run, "Failed", "build Succeeded", "lint Failed", "test Succeeded 3.12", "test Failed 3.13", "notify Failed")
-	l.expect("build lint test[python=3.13] notify", "Not a full run: --failed selected only lint, test[python=3.13], after build, and finally notify\n", "--failed")
+	l.expect("build lint test[python=3.13] notify", "Not a full run: --failed selected only lint, test[python=3.13], after build, and finally notify\n",
+		"--failed")
 	l.expect("test[python=3.13] notify", "lint failed, but --skip leaves it out", "--failed", "--skip=lint", "--skip=build")
 	l.expect("build lint test notify", "selected only lint, test, after build", "--failed", "-p", "pythons=3.14")
 	l.expect("", "both select the tasks", "--failed", "--only=lint")

@@ -85,8 +85,8 @@ func (a *Arguments) addFinally(spec *crds.PipelineSpec) {
 			a.finally = append(a.finally, t.Name)
 			continue
 		}
-		a.leftOutNotes = append(a.leftOutNotes, fmt.Sprintf("the finally task %s uses the outcome of %s, which does not run in full; to run it, pass --only %[1]s",
-			t.Name, spec.Tasks[i].Name))
+		a.leftOutNotes = append(a.leftOutNotes, fmt.Sprintf("the finally task %s uses the outcome of %s, which does not run in full; "+
+			"to run it alone, use --only %[1]s", t.Name, spec.Tasks[i].Name))
 	}
 	a.needed = append(a.needed, a.finally...)
 }

@@ -204,8 +204,8 @@ func waitingMessage(pod *corev1.Pod) string {
 	for _, condition := range pod.Status.Conditions {
 		if condition.Status != corev1.ConditionTrue {
 			if condition.Type == corev1.PodReadyToStartContainers && condition.Message == "" { // the kubelet gives the reason only in events
-				condition.Message = fmt.Sprintf("the node is mounting volumes, setting up the network or pulling images; if this lasts, run kubectl describe pod %s -n %s",
-					pod.Name, pod.Namespace)
+				condition.Message = fmt.Sprintf("the node is mounting volumes, setting up the network or pulling images; "+
+					"if this lasts, run kubectl describe pod %s -n %s", pod.Name, pod.Namespace)
 			}
 			return fmt.Sprintf("pod status %q:%q; message: %q", condition.Type, condition.Status, condition.Message)
 		}
