@@ -250,7 +250,7 @@ const (
 	// AnnotationCacheProject names the git repository that a run builds, as part of the run's origin. Each repository has its own caches.
 	// Pipelines-as-Code names its Repository instead.
 	//   - Value: any text without variables, such as the repository's URL
-	//   - Default: none. A run of Tekton Triggers then does not use a cache of the form `NAME=DIRECTORY`.
+	//   - Default: for `millrace run`, your repository. Otherwise none, and a run of Tekton Triggers then does not use a cache of the form `NAME=DIRECTORY`.
 	//   - Set on: PipelineRun, or a TaskRun that runs outside a pipeline
 	//   - See: Build caches (docs/use/caches.md)
 	AnnotationCacheProject = "millrace.dev/cache-project"

@@ -36,6 +36,7 @@ func internalAnnotations() []string {
 		crds.AnnotationQueueTicket, crds.AnnotationReuseRequest, crds.AnnotationSeveralPVCs, crds.AnnotationStatusMessage, crds.AnnotationContinuedBy,
 		crds.AnnotationDebug, crds.AnnotationEdits, crds.AnnotationLocalSource, crds.AnnotationWorkspaceInputs, crds.AnnotationDefaultRepository,
 		crds.AnnotationLocalBranch, crds.AnnotationLocalCommit,
+		crds.AnnotationRepository, crds.AnnotationStartedIn, crds.AnnotationStartedBy, crds.AnnotationUploadedFrom,
 		crds.AnnotationSkipFinally, crds.AnnotationFailures, crds.AnnotationSecretMarks, crds.AnnotationSecretFiles, crds.AnnotationCopied,
 	}
 }
