@@ -288,7 +288,6 @@ const (
 	AnnotationLocalBranch = "millrace.dev/local-branch"    // the branch that the uploaded repository was on; only for display
 	AnnotationLocalCommit = "millrace.dev/local-commit"    // its HEAD, followed by "+" if it had uncommitted changes; only for display
 	AnnotationDebug       = "millrace.dev/pause-for-shell" // "true" pauses a failed step; read by package taskrun
-	AnnotationEdits       = "millrace.dev/edits"           // the changed files that each step checks, as JSON; read by package taskrun
 )
 
 // The commands "millrace run" and "millrace rerun" write these annotations; see package identity. Admission does not check keys with this prefix,
@@ -300,8 +299,8 @@ const (
 	AnnotationUploadedFrom = "cli.millrace.dev/uploaded-from" // the checkout that the files of AnnotationLocalSource come from; a rerun keeps it
 )
 
-// StatusEdits has a line for each step of a TaskRun that has checked the files in AnnotationEdits. "millrace run" reads it.
-const StatusEdits = "millrace.dev/edits-seen"
+// StatusFetched is "true" if a step of a TaskRun has fetched the user's commit from WorkspaceRepository. "millrace run" reads it.
+const StatusFetched = "millrace.dev/fetched"
 
 // Users write this annotation on a CRD or a namespace. Only the admission policy in manifests/base/data.yaml reads it.
 const (
@@ -383,6 +382,8 @@ const (
 	AnnotationReuseRequest = "millrace.dev/reuse-request"
 	// AnnotationSeveralPVCs is neither written nor read, but runs that an older release created may have it.
 	AnnotationSeveralPVCs = "millrace.dev/several-pvcs"
+	// AnnotationEdits is neither written nor read, but runs that an older release created may have it.
+	AnnotationEdits = "millrace.dev/edits"
 )
 
 // The controller writes these keys in status.annotations.

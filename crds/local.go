@@ -5,8 +5,12 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // These names connect millrace run to the pods that it copies files through or debugs.
 const (
 	// PathLocalHelper is the path of the helper program that "millrace run" executes in a pod. The helper is present if a step uses
-	// this path as its command, or if the run has AnnotationDebug.
+	// this path as its command, or if the run has AnnotationDebug or WorkspaceRepository.
 	PathLocalHelper = PathBin + "/local"
+	// WorkspaceRepository is the workspace to which "millrace run" uploads the user's git repository. If a run binds it, each of its
+	// tasks gets it without declaring it, read-only at PathRepository.
+	WorkspaceRepository = "millrace-repository"
+	PathRepository      = "/millrace/repository"
 	// LocalSecretInfix precedes the random suffix in the name of a Secret that "millrace run --secret" creates.
 	LocalSecretInfix = "-local-"
 	// ImageEntrypoint is a placeholder that a step can use as its image. The controller replaces it with the real entrypoint image.

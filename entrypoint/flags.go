@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"millrace/internal/base/buildtools"
-	"millrace/internal/files/edits"
 )
 
 // A stepRunner runs one Tekton step, as configured by the entrypoint's flags.
@@ -64,9 +63,9 @@ type stepRunner struct {
 
 	checkedDirs []string // NAME=DIRECTORY, for checkWrites
 
-	edits      []edits.File // the files of millrace run to check before and after the command
-	cgroupRoot string       // where the cgroups are mounted
-	maskArgs   []string     // the arguments of the log filter; nil turns masking off
+	repositoryDir string   // the repositories that millrace run has uploaded; see package redirect
+	cgroupRoot    string   // where the cgroups are mounted
+	maskArgs      []string // the arguments of the log filter; nil turns masking off
 
 	caches    []string // the build caches that concern a tool, as NAME=DIRECTORY
 	cacheRoot string   // holds the directories that Millrace has chosen for them
@@ -128,10 +127,7 @@ func parseStepFlags(args []string) (stepRunner, error) {
 	f.StringVar(&s.debugDir, "debug_dir", "", "pause after a failure, with debug scripts in this `directory`")
 	f.BoolVar(&s.pauseBeforeStep, "debug_before_step", false, "also pause before the command")
 	f.StringVar(&s.pauseDir, "pause_dir", "", "after a failure, wait for the file resume or resume.err in this `directory`")
-	f.Func("edits", "encoded `list` of uploaded files whose state the termination message reports", func(list string) (err error) {
-		s.edits, err = edits.DecodeFlag(list)
-		return err
-	})
+	f.StringVar(&s.repositoryDir, "repository", "", "make git fetch from the repositories in this `directory`, and report whether it got their commit")
 	f.Func("check_writes", "for the last step: report whether any step has changed a directory, as `NAME=DIRECTORY`; may be repeated",
 		repeatedFlag(&s.checkedDirs))
 	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"millrace/internal/base/logcipher"
-	"millrace/internal/files/edits"
 )
 
 // maxMessageBytes is the kubelet's termination message limit. Pods with many containers get less.
@@ -62,13 +61,6 @@ func (s *stepRunner) writeMessage(exit stepExit) error {
 	all = s.withEntryIfRoom(s.withEntryIfRoom(all, "Secrets", marks), "Files", files)
 	if !exit.commandRan {
 		return errors.Join(s.writeEntries(s.withOptionalEntry(all, "Writes", exit.writes), false), s.saveReportedResults(all, unreported))
-	}
-	// The report is left out if it would take the room of a result.
-	if more := append(slices.Clip(all), messageEntry{"Edits", exit.edits, internalEntry}); len(s.edits) > 0 && len(s.encodeMessage(more)) <= s.maxMessageBytes {
-		all = more
-	} else if len(s.edits) > 0 && exit.edits != edits.Intact {
-		r := edits.ParseReports("this " + exit.edits)[0]
-		logf("warning: %s was %s %s this step, so your version may not have been tested", r.Path, r.State, r.When)
 	}
 	all = s.withOptionalEntry(s.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
 	all = s.withOptionalEntry(all, "UnusedCaches", strings.Join(exit.unusedCaches, " "))
@@ -236,6 +228,9 @@ func (exit stepExit) statusEntries(continueOnError bool) []messageEntry {
 	}
 	if exit.signalled {
 		status = append(status, messageEntry{Key: "Signalled", Value: "true", Type: internalEntry})
+	}
+	if exit.fetched {
+		status = append(status, messageEntry{Key: "Fetched", Value: "true", Type: internalEntry})
 	}
 	if exit.commandExited() && exit.exitCode != 0 && continueOnError {
 		status = append(status, messageEntry{Key: "ExitCode", Value: strconv.Itoa(exit.exitCode), Type: internalEntry})

@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"syscall"
 	"time"
-
-	"millrace/internal/files/edits"
 )
 
 // Values of the entry "Reason" in the termination message.
@@ -27,7 +25,7 @@ type stepExit struct {
 	reason        string    // set if the step was skipped, timed out or could not write its post file
 	skippedByWhen bool      // a when expression was false; the next step still runs
 
-	edits     string // the result of edits.Check
+	fetched   bool   // git has asked for the commit of millrace run
 	writes    string // the result of checkWrites
 	usage     string // the result of measureUsage
 	signalled bool   // the container received a signal while the command ran
@@ -57,17 +55,16 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 		}
 		return s.recordExit(exitForWaitError(err))
 	}
-	if err := errors.Join(s.setUpCredentials(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
+	if err := errors.Join(s.setUpCredentials(), s.redirectGit(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
 		logf("not starting %s: %v", s.command[0], err)
 		return s.recordExit(s.stopMasking(filter, 0, exitForWaitError(err)))
 	}
 	s.inheritedResultValues, s.postponedResults = s.readInheritedResults()
 	s.symlinkedResultValues = s.readLinkedResults()
 	earliestExit := time.Now().Add(s.minLifetime)
-	checkEdits := edits.Check(s.edits)
 	started := time.Now().Unix()
 	exit := s.stopMasking(filter, started, s.runWithBreakpoints(signals))
-	exit.edits = checkEdits()
+	exit.fetched = s.hasFetched()
 	status := s.recordExit(exit)
 	switch {
 	case s.keepAliveAfterSuccess && status == 0 && !exit.signalled:

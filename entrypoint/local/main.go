@@ -1,4 +1,4 @@
-// Local is the pod's side of millrace run. The command line runs it with exec, to copy files and to debug a step.
+// Local is the pod's side of millrace run. The command line runs it with exec, to copy files and to debug a step. Git runs it as a proxy.
 // It is separate from the entrypoint, which every step loads.
 //
 //	local idle           keeps a container running until a signal arrives, or until local stop
@@ -12,6 +12,7 @@
 //	local shell ADVICE   starts a shell in the paused step's environment, or prints ADVICE if there is none
 //	local continue       resumes the paused step as if it had succeeded
 //	local fail           resumes the paused step with its failure
+//	local HOST PORT      serves the uploaded repository to git; see package redirect
 package main
 
 import (
@@ -30,6 +31,7 @@ import (
 
 	"golang.org/x/term"
 
+	"millrace/internal/base/redirect"
 	"millrace/internal/files/uploads"
 )
 
@@ -76,6 +78,8 @@ func run(args []string, pauseDir string, stdin io.Reader, stdout io.Writer) erro
 			return err
 		}
 		return tree.Write(stdout, nil)
+	case redirect.Host:
+		return serveGit(os.Getenv(redirect.DirVariable), os.Getenv(redirect.FetchedVariable), stdin, stdout)
 	case "paused", "shell", "continue", "fail":
 		return debug(command, argument, pauseDir)
 	default:

@@ -40,8 +40,9 @@ func TestEachStarterPassesLintAndRunsWithoutARemote(t *testing.T) {
 			code, out, errOut := runCLI(t, nil, "lint", "--strict", file)
 			require.Equal(t, []any{code, out + errOut}, []any{0, ""})
 			run := p.dryRun(0)
-			require.Contains(t, run, append(want, `leaving out task "failures", task "fetch-source"`, "readOnly: true")...)
+			require.Contains(t, run, append(want, "which its clones get as commit", "value: git://millrace.invalid/0", "readOnly: true")...)
 			require.Equal(t, strings.Contains(run, "warning"), false)
+			require.Contains(t, p.dryRun(0, "--clone-task=fetch-source"), "(-w source=..,into=repo,git=true)")
 		})
 	}
 	require.Equal(t, len(rest), 1)
@@ -85,14 +86,6 @@ func TestLintPointsToTheGuideForAWorkflow(t *testing.T) {
 	require.Equal(t, []bool{points("."), points(".github/workflows/ci.yml")}, []bool{false, true})
 	p.write(".tekton/copied.yaml", workflow)
 	require.Equal(t, points("."), true)
-}
-
-func TestRunKeepsAFinallyTaskThatDoesMoreThanPrintTheFailures(t *testing.T) {
-	p := newTestProject(t, nil)
-	p.initialize(0)
-	starter := require.ReadFile(t, ".tekton/ci.yaml")
-	p.write(".tekton/ci.yaml", strings.Replace(starter, `test -z "$FAILURES"`, `curl -d "$FAILURES" https://chat.example.com`, 1))
-	require.Contains(t, p.dryRun(0), "chat.example.com")
 }
 
 func TestRunAsksForThePlaceholdersOfAGroupThatOtherRunsMayJoin(t *testing.T) {

@@ -32,45 +32,17 @@ func guardedPipeline(test string) string {
 }
 
 func TestAdvisedSkipLeavesOutTheDependents(t *testing.T) {
-	for _, test := range []string{"taskRef: {name: absent}", oneStep("s", "make test; git push")} {
-		l := newLoop(t, guardedPipeline(test))
-		l.server.Forbid("/storageclasses|accessreviews")
-		l.server.Forbid("^POST .*/pipelineruns")
-		_, _, errOut := l.run()
-		l.expect("lint cleanup", "", advised(t, errOut, `pass (--skip .*)`)...)
-	}
+	l := newLoop(t, guardedPipeline("taskRef: {name: absent}"))
+	l.server.Forbid("/storageclasses|accessreviews")
+	l.server.Forbid("^POST .*/pipelineruns")
+	_, _, errOut := l.run()
+	l.expect("fetch lint cleanup", "", advised(t, errOut, `pass (--skip .*)`)...)
 }
 
 func TestAdvisedOnlyKeepsTheTasksBefore(t *testing.T) {
 	l := newLoop(t, guardedPipeline(oneStep("s", "make test")))
 	_, errOut := l.selected("publish")
-	l.expect("test package publish", "", advised(t, errOut, `pass (--only .*)`)...)
-}
-
-func TestNoAdviceLeavesOutATestThatAlsoClones(t *testing.T) {
-	for _, url := range []string{"https://example.com/me/app.git", "https://example.com/me/other.git"} {
-		p := treeProject(t, "taskRef: {name: unit}")
-		p.write(".tekton/ci.yaml", `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
-  {name: test, workspaces: [{name: source}], `+oneStep("s", "git clone "+url+" .; make test")+`},
-  {name: publish, runAfter: [test], workspaces: [{name: source}], `+oneStep("s", "make publish")+`}]}}`)
-		got := p.dryRun(exitUsage)
-		require.Contains(t, got, "move the clone to a step of its own")
-		requireAbsent(t, got, "--clone-task test")
-	}
-}
-
-func TestCloneTaskUploadsWhereAScriptInAParamClones(t *testing.T) {
-	const local = `taskSpec: {params: [{name: GIT_SCRIPT}], workspaces: [{name: source}], steps: [
-    {image: i, workingDir: $(workspaces.source.path), env: [{name: SCRIPT, value: $(params.GIT_SCRIPT)}], script: 'eval "$SCRIPT"'}]}`
-	for _, task := range []string{local, "taskRef: {name: git-cli}"} {
-		for script, want := range map[string]string{"git clone https://example.com/me/app.git": "app", "cd a && git clone https://h/app b": "a/b"} {
-			p := treeProject(t, "taskRef: {name: unit}")
-			p.write(".tekton/ci.yaml", `{apiVersion: tekton.dev/v1, kind: Pipeline, metadata: {name: ci}, spec: {workspaces: [{name: source}], tasks: [
-  {name: fetch, workspaces: [{name: source}], params: [{name: GIT_SCRIPT, value: "`+script+`"}], `+task+`},
-  {name: test, runAfter: [fetch], workspaces: [{name: source}], `+oneStep("s", "make test")+`}]}}`)
-			require.Contains(t, p.dryRun(0, "--clone-task=fetch"), "(-w source=.,into="+want+",")
-		}
-	}
+	l.expect("fetch test package publish", "", advised(t, errOut, `pass (--only .*)`)...)
 }
 
 func TestRunWarnsOfEachDefinitionThatSecretDoesNotReach(t *testing.T) {

@@ -99,3 +99,12 @@ func TestDefaultBranchOfAPipelineDoesNotDescribeTheUsersFiles(t *testing.T) {
 		requireAbsent(t, p.dryRun(0, "-p", "branch=main"), "branch=local-")
 	}
 }
+
+func TestPathFilterHasTheValueOfAPullRequest(t *testing.T) {
+	const filter = `{input: "{{ cel: files.all.exists(path, path.startsWith('docs/')) }}", operator: in, values: ["true"]}`
+	p := guardedProject(t, "topic", "pull_request", filter+`, {input: '{{ files.deleted }}', operator: notin, values: [x]}`)
+	require.Contains(t, p.dryRun(0), `input: "false"`, "input: '[]'")
+	filetest.Shell(t, ".", "mkdir docs; echo new >docs/page; git rm -q app.txt")
+	require.Contains(t, p.dryRun(0), `input: "true"`, `input: '["app.txt"]'`)
+	require.Contains(t, p.dryRun(exitUsage, "--placeholder=target_branch=unknown"), "pass --placeholder 'cel:")
+}

@@ -10,12 +10,11 @@ import (
 	"millrace/test/util/require"
 )
 
-func TestRunWarnsOfACloneThatWouldReplaceTheUpload(t *testing.T) {
+func TestRunRefusesACloneThatWouldReplaceTheUpload(t *testing.T) {
 	args := []string{"run", "-f", "testdata/run/clone-replaces-upload.yaml", "-w", "source=" + t.TempDir(), "--kubeconfig=/nowhere"}
 	code, out, errOut := runCLI(t, nil, append(args, "--dry-run=client", "-o", "json")...)
-	require.Equal(t, code, 0)
-	require.Contains(t, out, `"kind": "PipelineRun"`)
-	require.Contains(t, errOut, `warning: task "clone" may put a commit in "." of workspace "source"`)
+	require.Equal(t, []any{code, out}, []any{exitUsage, ""})
+	require.Contains(t, errOut, `task "clone" would replace your files in workspace "source"`)
 	for flag, clones := range map[string]bool{"--skip=clone": false, "--allow-clone": true} {
 		if code, out, errOut := runCLI(t, nil, append(args, "--dry-run", flag)...); code != 0 || errOut != "" || strings.Contains(out, "rm -rf") != clones {
 			t.Errorf("%s: exit code %d, stderr %q, stdout:\n%s", flag, code, errOut, out)

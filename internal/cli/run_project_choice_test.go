@@ -93,14 +93,14 @@ func TestRunSuggestsWhatAnUnknownNameMeans(t *testing.T) {
 	} {
 		require.Equal(t, p.dryRun(exitUsage, name), `millrace: the project has no run named "`+name+`"; `+want+"\n")
 	}
-	require.Equal(t, p.dryRun(exitUsage, "build-prod", "--only=tset"), `millrace: --only tset: Pipeline "build" has no such task; use deploy, test`+"\n")
-	require.Contains(t, p.dryRun(0, "build-prod", "--only=deploy"), "without an upload (no task that runs uses your files)")
-	requireAbsent(t, p.dryRun(exitUsage, "build-prod", "--only=fetch"), "Running")
+	require.Equal(t, p.dryRun(exitUsage, "build-prod", "--only=tset"), `millrace: --only tset: Pipeline "build" has no such task; use deploy, fetch, test`+"\n")
+	require.Contains(t, p.dryRun(0, "build-prod", "--only=deploy"), "no task gets your files")
+	requireAbsent(t, p.dryRun(exitUsage, "build-prod", "--only=fetch", "--clone-task=fetch"), "Running")
 }
 
 func TestRunSaysThatTheDirectoryIsNoRepository(t *testing.T) {
 	p := newTestProject(t, map[string]string{"p.yaml": strings.Replace(cloningPipeline("p"), "$(params.a)", "$(tasks.fetch.results.commit)", 1)})
-	require.Contains(t, p.dryRun(0), "Supplied --result fetch.commit=") // the first commit is generated too
+	require.Contains(t, p.dryRun(0, "--clone-task=fetch"), "Supplied --result fetch.commit=") // the first commit is generated too
 	require.NoError(t, os.RemoveAll(".git"))
 	require.Contains(t, p.dryRun(exitUsage),
 		"the run needs fetch.commit, but your files are in no git repository; run git init, or pass --result fetch.commit=VALUE")

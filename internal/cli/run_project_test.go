@@ -74,7 +74,7 @@ func TestRunFindsTheDefinitions(t *testing.T) {
 	t.Chdir("sub/dir")
 	for _, file := range []string{"ci/p.yaml", "tekton/p.yaml", ".tekton/p.yaml"} {
 		p.write(file, cloningPipeline("p"))
-		report, _, _ := strings.Cut(p.dryRun(0), "apiVersion")
+		report, _, _ := strings.Cut(p.dryRun(0, "--clone-task=fetch"), "apiVersion")
 		require.Equal(t, report, `Running Pipeline "p" from ../../`+file+` on your files (-w source=../..,git=true), leaving out task "fetch"`+"\n")
 	}
 	p.write(".tekton/task.yaml", "apiVersion: tekton.dev/v1\nkind: Task\nmetadata: {name: t}\nspec: [")
@@ -98,7 +98,7 @@ func TestRunWithFilenamesGuessesOnlyOnRequest(t *testing.T) {
 	if out := p.dryRun(0, "-f", ".", "-p", "url=u", "-w", "source=emptyDir"); strings.Contains(out, "Running") || !strings.Contains(out, "name: fetch") {
 		t.Errorf("the run is not as written:\n%s", out)
 	}
-	require.Contains(t, p.dryRun(0, "-f", ".", "--clone-task=auto"), `leaving out task "fetch"`)
+	require.Contains(t, p.dryRun(0, "-f", ".", "--clone-task=auto"), `which its clones get`)
 }
 
 func TestRunListsSeveralRuns(t *testing.T) {

@@ -112,8 +112,7 @@ func TestFirstAttemptListsWhatTheClusterLacksBesideOtherErrors(t *testing.T) {
 	p := treeProject(t, `typo: 1, taskRef: {name: flake8}}, {name: push, taskSpec: {steps: [{image: i, envFrom: [{secretRef: {name: "{{ sender }}"}}]}]}`)
 	p.write(".tekton/ci.yaml", strings.Replace(require.ReadFile(t, ".tekton/ci.yaml"), "fetch,", "fetch, params: [{name: url, value: 'https://h/other'}],", 1))
 	code, _, errOut := runCLI(t, p.env, "run", "--kubeconfig", kubeconfig)
-	require.Contains(t, errOut, `unknown field "typo"`, "pass --clone-task fetch", "pass --placeholder sender=", "in namespace team:\n  Task \"flake8\"")
-	requireAbsent(t, errOut, "git-clone")
+	require.Contains(t, errOut, `unknown field "typo"`, "pass --clone-task fetch", "pass --placeholder sender=", "in namespace team:", "\n  Task \"flake8\"")
 	require.Equal(t, code, exitUsage)
 }
 
@@ -158,7 +157,7 @@ func TestFaultySecretFlagIsTheOnlyError(t *testing.T) {
 	}
 }
 
-func TestRunAcceptsGitCommandsWhoseEffectTheStepsCheck(t *testing.T) {
+func TestRunAcceptsAnyGitCommand(t *testing.T) {
 	for _, script := range []string{
 		"git stash list", "git clean -fdx build/", "git -C /tmp/tools checkout v1", "git checkout -b scratch", "git archive HEAD | tar -x -C /tmp",
 		"git worktree add /tmp/x HEAD", "timeout 9 git show HEAD:a >/tmp/a", "git clone . /tmp/x",

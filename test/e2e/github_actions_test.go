@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/registry"
 
 	"millrace/test/util/fixture"
+	"millrace/test/util/testimage"
 )
 
 // The test runs the example that docs/guides/github-actions.md quotes, as a pull request, as a tag, and as a tag with a failing test.
@@ -31,6 +32,7 @@ func TestGitHubActionsGuideRunsEveryForm(t *testing.T) {
 	if err := os.CopyFS(shell.dir, os.DirFS("../../examples/github-actions")); err != nil {
 		t.Fatal(err)
 	}
+	testimage.LoadGit(t)
 	shell.run(`mkdir .tekton; mv ci.yaml .tekton
 git init --quiet --initial-branch=main; git remote add origin https://git.example.com/team/app.git
 git add --all; git -c user.name=test -c user.email=test@example.com commit --quiet --message=test

@@ -16,7 +16,7 @@ func TestLocalFiles(t *testing.T) {
 	cli := program(t)
 	for name, test := range map[string]func(space, string){
 		"Merge": space.downloadKeepsWhatExistsOnlyLocally, "Interrupt": space.interruptedDownloadChangesNothing,
-		"Reuse": space.laterRunsSendOnlyTheChange, "Evidence": space.stepsReportWhetherTheySawTheEdit,
+		"Reuse": space.laterRunsSendOnlyTheChange, "Evidence": space.tasksThatMountTheFilesAreNamed,
 		"Checkouts": space.uploadLeavesAnotherCheckoutsOutputs,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -114,14 +114,13 @@ func (s space) interruptedDownloadChangesNothing(cli string) {
 		"a\nbig\nprecious\nprecious")
 }
 
-// Both workspaces name one PVC, which does not exist. No reading of the scripts could tell that "undo" restores the committed file.
-func (s space) stepsReportWhetherTheySawTheEdit(cli string) {
+// Both workspaces name one PVC, which does not exist. A formatter changes the edited file, as it would in a pull request.
+func (s space) tasksThatMountTheFilesAreNamed(cli string) {
 	_, command := s.project(cli, runYAML("PipelineRun", "ci", `workspaces: [{name: source, persistentVolumeClaim: {claimName: c}},
 		{name: app, subPath: app, persistentVolumeClaim: {claimName: c}}], pipelineSpec: {workspaces: [{name: source}, {name: app}], tasks: [
-		{name: test, taskSpec: {steps: [{name: s, image: busybox, script: "cat $(workspaces.app.path)/main"}]}},
-		{name: undo, runAfter: [test], taskSpec: {steps: [{name: s, image: busybox, script: "echo old >$(workspaces.source.path)/app/main"}]}}]}`),
+		{name: format, taskSpec: {steps: [{name: s, image: busybox, script: "sed -i s/e/E/ $(workspaces.source.path)/app/main"}]}},
+		{name: test, runAfter: [format], taskSpec: {steps: [{name: s, image: busybox, script: "cat $(workspaces.app.path)/main"}]}},
+		{name: notify, taskSpec: {steps: [{name: s, image: busybox, script: "true"}]}}]}`),
 		"git init -q; mkdir app; echo old >app/main; git add .; git -c user.name=n -c user.email=e commit -qm m; echo edited >app/main")
-	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "[test : s] edited\n", "did not test your changes",
-		`/workspace/source/app/main was reverted during step "undo/s"`, "pass --allow-untested")
-	s.expectParts(s.expectExit(command("-w", "source=./src", "--allow-untested"), 0), `warning: /workspace/source/app/main was reverted`)
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 0), "[test : s] Edited\n", "were seen by format, test; not seen by notify")
 }

@@ -145,7 +145,7 @@ func (s space) cloneInTheClusterIsNoSuccess(cli string) {
   {name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: source}]},
   {name: test, runAfter: [fetch], workspaces: [{name: source}], taskSpec: {workspaces: [{name: source}], steps: [{image: busybox, script: ls}]}}]}}`)
 	_, command := s.project(cli, runYAML("PipelineRun", "r", "pipelineRef: {name: ci}, workspaces: [{name: source, emptyDir: {}}]"), "touch a")
-	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `warning: task "fetch" may put a commit`, "did not test your changes")
+	s.expectParts(s.expectExit(command("-w", "source=./src"), 1), "✓ succeeded", `task "fetch" has replaced your files`, "did not test your changes")
 
 	// The CLI cannot evaluate this when expression, because it uses a context variable. Otherwise the CLI would report the skip before creating the run.
 	_, command = s.project(cli, runYAML("Pipeline", "guarded", `
@@ -167,5 +167,5 @@ func (s space) editedTaskInTheClusterIsNamed(cli string) {
 		`the cluster's Task "unit" instead of src/unit.yaml: they differ`, "did not test your changes")
 	_, lines, _ := strings.Cut(s.outputIn(dir, cli, 0, "logs", "--last", "--tail=2"), "\n")
 	s.expectOutput(lines, "[s] 2\n[s] 3\n")
-	s.expectParts(s.cliOutput(cli, 0, "list", "-o", "yaml"), "- kind: TaskRun\n", "reason: Succeeded")
+	s.expectParts(s.cliOutput(cli, 0, "list", "-o", "yaml"), " kind: TaskRun\n", "reason: Succeeded")
 }

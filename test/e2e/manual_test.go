@@ -6,15 +6,18 @@ import (
 	"path"
 	"strings"
 	"testing"
+
+	"millrace/test/util/testimage"
 )
 
 // The test runs the commands of each docs page that needs only a cluster. Pages that also need a server, such as a registry, have their own tests.
 func TestManualPagesWork(t *testing.T) {
 	t.Parallel()
 	cli := program(t)
+	testimage.LoadGit(t)
 	for _, page := range []string{
 		"use/controls.md", "use/retries.md", "use/concurrency.md", "use/prestart.md", "use/scheduling.md", "use/rerun.md",
-		"use/local-runs.md", "use/local-files.md", "use/describe.md", "use/lint.md", "use/sidecars.md",
+		"use/local-runs.md", "use/describe.md", "use/lint.md", "use/sidecars.md",
 		"use/failures.md", "use/resources.md", "use/list-delete.md",
 		"use/retry-memory.md", "use/mask-secrets.md", "guides/faster.md", "guides/spot-nodes.md", "operate/backup.md", "../README.md",
 	} {

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"millrace/test/util/testimage"
 )
 
 // The test runs the commands that need no Pipelines-as-Code, and then uses the guide's namespace. Package test/pullrequests plays the rest.
@@ -17,6 +19,7 @@ func TestPullRequestGuideRunsLocally(t *testing.T) {
 	shell := newPageShell(t, cli, "REPOSITORY=https://git.example.com/team/app", "GIT_TOKEN=canary", "CACHES="+caches,
 		"REGISTRY_USER=robot$ci", `REGISTRY_PASSWORD=it's "made": up`)
 	shell.run("git init --quiet")
+	testimage.LoadGit(t)
 	shell.follow(page)
 
 	blocks := pageBlock.FindAllStringSubmatch(readDoc(t, page), -1)
@@ -39,10 +42,11 @@ sed -i 's/65532/1000680000/' .tekton/ci.yaml`)
 func TestStarterTasksDoNotShareTheirCheckout(t *testing.T) {
 	t.Parallel()
 	shell := newPageShell(t, program(t))
+	testimage.LoadGit(t)
 	shell.run(`git init --quiet; mkdir cases; touch cases/a cases/b cases/c
 echo 'sleep 3; echo "tested $(ls cases | wc -l) cases"' >test.sh
 millrace init
 sed -n '/^    - name: test$/,/^$/p' .tekton/ci.yaml | sed '1s/test/coverage/; s|sh -e test.sh|rm cases/b cases/c|' >.git/task
 sed -i '/# To add a task/r .git/task' .tekton/ci.yaml`)
-	space{t, shell.namespace}.expectParts(shell.run("millrace run --plain"), "tested 3 cases", "seen by coverage, test")
+	space{t, shell.namespace}.expectParts(shell.run("millrace run --plain"), "tested 3 cases", "fetched by fetch-source")
 }

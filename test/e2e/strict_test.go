@@ -18,6 +18,7 @@ import (
 	"millrace/internal/runwarning"
 	"millrace/internal/stepusage"
 	"millrace/test/util/require"
+	"millrace/test/util/testimage"
 )
 
 // The same runs give the same values in a plain namespace and in two strict ones, and name each option that a policy has turned off.
@@ -140,6 +141,7 @@ func (s space) makeStrict(native bool) {
 // runStarter tests a working tree with the pipeline of "millrace init". It returns the step's image with its digest, so that
 // prestart does not depend on how fast a busy registry resolves a tag.
 func (s space) runStarter(shell pageShell) (image string) {
+	testimage.LoadGit(s.t)
 	shell.run(`git init --quiet; mkdir cases; echo uploaded >cases/a; ln -s a cases/b
 echo 'echo "saw $(cat cases/a cases/b | xargs)"; echo written >cases/a; echo "in group $(id -g) saw $(cat cases/b)"' >test.sh
 millrace init`)
@@ -199,7 +201,9 @@ func (s space) outcomes() (values, warnings string) {
 	var lines, warned []string
 	add := func(name string, c crds.Condition, annotations map[string]string, details ...string) {
 		for _, w := range runwarning.Of(annotations) {
-			if w.Reason != runwarning.WaitingPodReplaced { // the pods of other tests can leave a waiting pod unschedulable
+			// The starter's second task gets this warning only if its clone still runs when the controller prepares the waiting pod.
+			isStarterInMesh := strings.HasPrefix(name, "ci-") && strings.Contains(w.Message, `a webhook has added the container "istio-validation"`)
+			if w.Reason != runwarning.WaitingPodReplaced && !isStarterInMesh { // the pods of other tests can leave a waiting pod unschedulable
 				warned = append(warned, fmt.Sprintf("%s: %s: %s", name, w.Reason, w.Message))
 			}
 		}

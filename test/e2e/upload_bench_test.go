@@ -11,10 +11,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"millrace/test/util/testimage"
 )
 
 // BenchmarkUpload times "millrace run" until the first step prints output. The command uploads 10,000 files of 10 KB, each half random bytes.
@@ -148,6 +151,54 @@ func BenchmarkFirstLogLine(b *testing.B) {
 			})
 		})
 	}
+}
+
+// BenchmarkWorkingTree alternates a plain "millrace run" of the starter with the program that BASELINE names, in a repository of 20,000 files of
+// 1 KB. It reports the seconds until the test's step starts, in a first run and after a one-file edit.
+func BenchmarkWorkingTree(b *testing.B) {
+	const ns, rounds = "bench-working-tree", 3
+	dir, programs := b.TempDir(), map[string]string{"ours": program(b), "baseline": os.Getenv("BASELINE")}
+	if programs["baseline"] == "" {
+		b.Skip("set BASELINE to the absolute path of another millrace program")
+	}
+	shell := func(script string) string {
+		b.Helper()
+		cmd := exec.CommandContext(b.Context(), "bash", "-ec", script)
+		cmd.Dir = dir
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			b.Fatalf("%s: %v\n%s", script, err, out)
+		}
+		return string(out)
+	}
+	testimage.LoadGit(b)
+	shell("kubectl create namespace " + ns + "; kubectl -n " + ns + " wait --for=create serviceaccount/default")
+	b.Cleanup(func() { _, _ = kubectl("", "delete", "namespace", ns, "--wait=false") })
+	shell(`mkdir ours; cd ours; for d in $(seq 0 999); do mkdir -p $((d / 30))/$d; head -c 15000 /dev/urandom | base64 | split -b 1020 - $((d / 30))/$d/; done
+		git init -qb main; touch test.sh; ` + programs["ours"] + ` init script
+		sed -i 's|^\( *\)cp -R .*|\1echo "started $(cat /proc/uptime)"; exit|' .tekton/ci.yaml
+		git add .; git -c user.name=n -c user.email=e@example.com -c gc.auto=0 commit -qm first; git repack -adq --window=0
+		git remote add origin https://git.example.com/team/app; git update-ref refs/remotes/origin/main HEAD
+		cp -a . ../baseline; sleep 2; git status; git -C ../baseline status`)
+	reportMedians(b, rounds, func(round int) map[string]float64 {
+		seconds := map[string]float64{}
+		shell("rm -rf cache; kubectl -n " + ns + " delete pipelineruns,pods,pvc --all")
+		for _, kind := range []string{"first", "edit"} {
+			for _, side := range [][]string{{"ours", "baseline"}, {"baseline", "ours"}}[round%2] {
+				out := shell(fmt.Sprintf(`cd %s; echo %s %d >edited; sync; sleep 2; cat /proc/uptime; XDG_CACHE_HOME=%s/cache %s run -n %s --plain`,
+					side, kind, round, dir, programs[side], ns))
+				var before, after float64
+				_, started, _ := strings.Cut(out, "] started ")
+				if _, err := fmt.Sscan(strings.Fields(out)[0]+" "+started, &before, &after); err != nil {
+					b.Fatalf("%v:\n%s", err, out)
+				}
+				seconds[kind+"-"+side+"-s"] = after - before
+				b.Log(kind, side, regexp.MustCompile(`Uploaded.*`).FindString(out))
+			}
+			seconds[kind+"-ratio"] = seconds[kind+"-ours-s"] / seconds[kind+"-baseline-s"]
+		}
+		return seconds
+	})
 }
 
 func reportMedians(b *testing.B, rounds int, measure func(round int) map[string]float64) {

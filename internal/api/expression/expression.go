@@ -4,6 +4,7 @@
 package expression
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
@@ -26,8 +27,8 @@ func Check(expression string) error {
 	return err
 }
 
-func compile(expression string) (*cel.Env, *cel.Ast, error) {
-	env, err := cel.NewEnv(cel.ParserExpressionSizeLimit(maxSize), cel.ParserRecursionLimit(maxDepth))
+func compile(expression string, options ...cel.EnvOption) (*cel.Env, *cel.Ast, error) {
+	env, err := cel.NewEnv(append(options, cel.ParserExpressionSizeLimit(maxSize), cel.ParserRecursionLimit(maxDepth))...)
 	if err != nil {
 		return nil, nil, fmt.Errorf("set up CEL: %w", err)
 	}
@@ -123,4 +124,25 @@ func (p Place) Literal(value string) (string, error) {
 // escapeString makes a value safe inside any non-raw string literal.
 func escapeString(value string) string {
 	return strings.NewReplacer(`\`, `\\`, `'`, `\'`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace(value)
+}
+
+// Text returns the value of an expression that has one variable. A value other than a string is written as JSON.
+func Text(expression, variable string, value any) (string, error) {
+	env, ast, err := compile(expression, cel.Variable(variable, cel.DynType))
+	if err != nil {
+		return "", err
+	}
+	program, err := env.Program(ast)
+	if err != nil {
+		return "", err
+	}
+	result, _, err := program.Eval(map[string]any{variable: value})
+	if err != nil {
+		return "", err
+	}
+	if text, ok := result.Value().(string); ok {
+		return text, nil
+	}
+	encoded, err := json.Marshal(result.Value())
+	return string(encoded), err
 }

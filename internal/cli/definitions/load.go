@@ -30,6 +30,8 @@ type Source struct {
 	Root string
 	// Uploaded describes the repository whose files the run gets, and so supplies the placeholders. If it is nil, the definitions' repository does.
 	Uploaded *git.Checkout
+	// Changes returns the files that a pull request from Uploaded to a branch would change, by git's letter for the kind of change.
+	Changes func(target string) (map[string][]string, error)
 	// FromProject means that the command had no -f, so Paths holds all of the project's definitions.
 	FromProject bool
 }
@@ -43,6 +45,7 @@ type Set struct {
 
 	FromProject     bool
 	PipelinesAsCode bool                    // Target is written for Pipelines-as-Code
+	Given           map[string]string       // the values of --placeholder
 	FromCheckout    map[string]string       // the placeholders whose values come from the git checkout
 	InRepository    map[string]*lint.Inputs // the files in Source.Root that a pathInRepo names, by that value
 }
@@ -74,7 +77,7 @@ func Load(ctx context.Context, source Source) (*Set, error) {
 	} else if err != nil {
 		return &Set{Inputs: set.Inputs, Err: err}, nil //nolint:nilerr // see Set.Err
 	}
-	set.FromProject, set.PipelinesAsCode, set.FromCheckout = source.FromProject, fromGit != nil, fromGit
+	set.FromProject, set.PipelinesAsCode, set.FromCheckout, set.Given = source.FromProject, fromGit != nil, fromGit, given
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		delete(set.FromCheckout, name)
 		if !slices.Contains(PlaceholdersIn(set.Objects), name) {

@@ -1,6 +1,7 @@
 package definitions
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,11 +10,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/api/expression"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/redirect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 )
@@ -92,6 +96,9 @@ func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, 
 	if r.Uploaded != nil {
 		fromGit["event_type"] = "pull_request"
 	}
+	if r.Uploaded != nil && checkout.Commit != "" && checkout.URL == "" {
+		fromGit["repo_url"], fromGit["source_url"] = redirect.StandInURL, redirect.StandInURL
+	}
 	r.config.PlaceholderValues = maps.Clone(fromGit)
 	if r.Namespace != "" {
 		r.config.PlaceholderValues["target_namespace"] = r.Namespace
@@ -110,12 +117,34 @@ func (r *reader) readAsPipelinesAsCode(ctx context.Context) (map[string]string, 
 			return nil, err
 		}
 	}
-	if !slices.ContainsFunc(PlaceholdersIn(r.set.Objects), func(name string) bool { return strings.HasSuffix(name, "_branch") }) {
+	late := r.fileValues(cmp.Or(given["target_branch"], checkout.DefaultBranch, "main"))
+	if slices.ContainsFunc(PlaceholdersIn(r.set.Objects), func(name string) bool { return strings.HasSuffix(name, "_branch") }) {
+		maps.Copy(late, r.branchValues(*checkout))
+	} else if len(late) == 0 {
 		return fromGit, nil
 	}
-	branches := r.branchValues(*checkout)
-	r.config.PlaceholderValues = collect.Merged(branches, r.config.PlaceholderValues)
-	return collect.Merged(branches, fromGit), r.read()
+	r.config.PlaceholderValues = collect.Merged(late, r.config.PlaceholderValues)
+	return collect.Merged(late, fromGit), r.read()
+}
+
+// fileValues returns the values of the placeholders that depend only on the files that a pull request to target changes.
+func (r *reader) fileValues(target string) map[string]string {
+	values, changes := map[string]string{}, sync.OnceValues(func() (map[string][]string, error) { return r.Changes(target) })
+	for _, name := range PlaceholdersIn(r.set.Objects) {
+		if r.Changes == nil || !strings.Contains(name, "files") {
+			continue
+		}
+		c, err := changes()
+		files := map[string][]string{"added": c["A"], "deleted": c["D"], "modified": slices.Concat(c["M"], c["T"]), "renamed": c["R"]}
+		for kind, names := range files {
+			files[kind] = append([]string{}, names...) // an empty list, not null
+		}
+		files["all"] = append([]string{}, slices.Concat(c["A"], c["D"], files["modified"], c["R"])...)
+		if value, evalErr := expression.Text(strings.TrimPrefix(name, "cel:"), "files", files); err == nil && evalErr == nil {
+			values[name] = value // otherwise the user is asked for the value
+		}
+	}
+	return values
 }
 
 // PipelineOf returns the local Pipeline that a PipelineRun refers to, or nil.

@@ -91,9 +91,9 @@ func TestWorkingTreeHidesTheBranchAndNamesARebase(t *testing.T) {
 }
 
 func TestFileInGitLFSKeepsItsContentAndOtherFiltersApply(t *testing.T) {
-	n := newNamespace(t, ".gitattributes=big filter=lfs\nsecret filter=crypt\n", "big=content", "secret=plain")
+	n := newNamespace(t, ".gitattributes=big filter=lfs\nhidden filter=crypt\n", "big=content", "hidden=plain")
 	shell(t, ".", "touch -d 2001-01-01 big; git init -q; git config filter.lfs.clean cksum; git config filter.crypt.clean 'tr a-z A-Z'")
-	require.Equal(t, shell(t, n.start(".,git=true").volume, "git status --porcelain; cat big secret"), "contentPLAIN")
+	require.Equal(t, shell(t, n.start(".,git=true").volume, "git status --porcelain; cat big hidden"), "contentPLAIN")
 }
 
 func TestDownloadLeavesAFileWhoseLineEndingsOnlyGitHasConverted(t *testing.T) {
@@ -106,4 +106,23 @@ func TestDownloadLeavesAFileWhoseLineEndingsOnlyGitHasConverted(t *testing.T) {
 	must(t, tr.download(t.Context()))
 	a, _ := os.ReadFile("a")
 	require.Equal(t, string(a)+require.ReadFile(t, "b"), "a\r\nchanged\n")
+}
+
+func TestUntrackedCredentialsStayOutOfTheFilesAndTheCommit(t *testing.T) {
+	for option, want := range map[string]string{"": ".npmrc new\n", ",credentials=true": ".env .npmrc new\n"} {
+		n := newNamespace(t, ".npmrc=tracked", ".env=KEY=1", "new")
+		shell(t, ".", "git init -q; git add .npmrc")
+		require.Equal(t, shell(t, n.start("."+option).volume, "ls -A | xargs"), want)
+		require.Equal(t, shell(t, n.start(".,git=true"+option).volume, "git ls-tree --name-only HEAD | xargs"), want)
+	}
+}
+
+func TestEditThatGitOverlooksStaysOutOfTheCheckout(t *testing.T) {
+	for _, flag := range []string{"--skip-worktree", "--assume-unchanged"} {
+		n := newNamespace(t, "app.conf=pw=public")
+		shell(t, ".", "git init -q; git add .; "+commit+" -m first; git update-index "+flag+" app.conf; w app.conf pw=secret")
+		r := n.start(".,git=true")
+		require.Equal(t, shell(t, r.volume, "cat app.conf; git status --porcelain"), "pw=public")
+		require.Contains(t, strings.Join(r.checkLocalFiles(t.Context()).warnings, ""), "the commit lacks your changes to app.conf")
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,11 +25,12 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
+	"millrace/reconcile/call"
 )
 
-// checkConfigData warns about each ConfigMap and Secret that the user has edited or removed, if the runs may have used other data.
+// checkConfigData names each ConfigMap and Secret that the user has edited or removed, if the runs may have used other data.
 // manifests is the result of Source.Manifests for dir.
-func (e *execution) checkConfigData(ctx context.Context, dir string, manifests map[string][]string, runs []runspec.Run) (warnings []string) {
+func (e *execution) checkConfigData(ctx context.Context, dir string, manifests map[string][]string, runs []runspec.Run) (v verdict) {
 	var defined []unstructured.Unstructured
 	removed := map[string][]unstructured.Unstructured{} // by file
 	for name, versions := range manifests {
@@ -42,7 +44,7 @@ func (e *execution) checkConfigData(ctx context.Context, dir string, manifests m
 				return !slices.ContainsFunc(earlier, func(o unstructured.Unstructured) bool { return collect.Same(o.Object, local.Object) })
 			}
 			if slices.ContainsFunc(all[1:], lacksIt) {
-				warnings = append(warnings, e.checkEditedData(ctx, file, local, runs)...)
+				v.add(e.checkEditedData(ctx, file, local, runs))
 			}
 		}
 	}
@@ -52,11 +54,11 @@ func (e *execution) checkConfigData(ctx context.Context, dir string, manifests m
 				continue
 			}
 			if named, _ := e.referencesTo(ctx, o, runs); named && !apierrors.IsNotFound(e.client.Object(o.GetKind(), "", o.GetName()).Do(ctx).Error()) {
-				warnings = append(warnings, fmt.Sprintf("%s no longer defines %s, but the run may have used the cluster's copy", file, kindAndName(o)))
+				v.warnf("%s no longer defines %s, but the run may have used the cluster's copy", file, kindAndName(o))
 			}
 		}
 	}
-	return warnings
+	return v
 }
 
 // unparsedText is the field that holds the file's text, for an object of which only the kind and name can be read.
@@ -77,28 +79,42 @@ func kindAndName(o unstructured.Unstructured) string {
 	return fmt.Sprintf("%s %q", o.GetKind(), o.GetName())
 }
 
-// checkEditedData warns if the runs name local, unless the cluster has had its data since the run was created.
-func (e *execution) checkEditedData(ctx context.Context, file string, local unstructured.Unstructured, runs []runspec.Run) []string {
+// checkEditedData objects if the runs name local, unless the cluster has had its data since the run was created. A Secret only gets a
+// warning, because its file rarely holds the real values.
+func (e *execution) checkEditedData(ctx context.Context, file string, local unstructured.Unstructured, runs []runspec.Run) (v verdict) {
 	named, optional := e.referencesTo(ctx, local, runs)
 	if !named {
-		return nil
+		return v
 	}
 	stored, err := cluster.Read[map[string]any](ctx, e.client.Object(local.GetKind(), "", local.GetName()))
-	warning := fmt.Sprintf("%s has your changes to %s, ", file, kindAndName(local))
+	start, object := fmt.Sprintf("%s has your changes to %s", file, kindAndName(local)), v.warnf
+	if local.GetKind() == "ConfigMap" && call.UnlessGone(err) == nil && podsUseConfigMap(runs, local.GetName()) {
+		object = v.failf
+	}
 	switch invalid := decodeStrictly(local); {
 	case apierrors.IsNotFound(err) && !optional:
-		return nil
 	case local.Object[unparsedText] != nil:
-		return []string{warning + "which the cluster may lack; the file is a template or is not valid YAML, so it cannot be compared"}
+		v.warnf("%s, which the cluster may lack; the file is a template or is not valid YAML, so it cannot be compared", start)
 	case invalid != nil:
-		return []string{warning + "which is not valid: " + invalid.Error()}
+		object("%s, which is not valid: %v", start, invalid)
 	case err != nil || !maps.Equal(dataOf(local.Object), dataOf(*stored)):
-		return []string{warning + "which the cluster may lack; " + applyAdvice(e.client, file, local.GetNamespace()) + e.removalAdvice(local, *stored)}
+		object("%s, which the cluster may lack; %s%s", start, applyAdvice(e.client, file, local.GetNamespace()), e.removalAdvice(local, *stored))
 	case e.changedDuringRun(&unstructured.Unstructured{Object: *stored}):
-		return []string{warning + "but the cluster's copy changed during the run; run it again"}
-	default:
-		return nil
+		object("%s, but the cluster's copy changed during the run; run it again", start)
 	}
+	return v
+}
+
+// podsUseConfigMap reports whether a volume, workspace or variable of a TaskRun refers to a ConfigMap.
+func podsUseConfigMap(runs []runspec.Run, name string) (found bool) {
+	for _, run := range runs {
+		if task, ok := run.(*crds.TaskRun); ok {
+			runspec.EachObject(runspec.Tree(task), "", func(at string, fields map[string]any) {
+				found = found || strings.HasPrefix(path.Ext(at), ".configMap") && fields["name"] == name
+			})
+		}
+	}
+	return found
 }
 
 // decodeStrictly returns the first unknown field or wrong type in a ConfigMap or Secret.

@@ -73,7 +73,10 @@ func TestChangedConfigMapOrSecretIsComparedWithTheClustersCopy(t *testing.T) {
 			} else if tc.want != "" {
 				tc.want = strings.Replace(warning, "KIND", tc.want, 1) + cmp.Or(tc.advice, apply)
 			}
-			require.Equal(t, strings.Join(n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run}).lines(), "\n"), tc.want)
+			v := n.createFromFile("run.yaml").checkDefinitions(t.Context(), []runspec.Run{run})
+			require.Equal(t, strings.Join(v.lines(), "\n"), tc.want)
+			isCertain := strings.Contains(tc.want, "ConfigMap") && name != "a Helm template" && name != "forbidden"
+			require.Equal(t, len(v.untested) > 0, isCertain)
 		})
 	}
 }

@@ -36,12 +36,13 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (v
 		root = p.Root()
 	}
 	if root != "" && !slices.ContainsFunc(sources, func(s worktree.Source) bool { return worktree.SameFile(s.Root, root) }) {
-		repository, err := worktree.ParseSource("", root)
+		repository, err := worktree.ListRepository(root)
 		if err != nil {
 			return verdict{warnings: []string{"cannot check the definitions in your repository: " + err.Error()}}
 		}
 		sources = append(slices.Clip(sources), repository)
-		absent := slices.DeleteFunc(repository.NotCheckedOut(ctx), func(name string) bool { return !worktree.IsManifest(name) })
+		absent, _ := repository.LeftOut(ctx)
+		absent = slices.DeleteFunc(absent, func(name string) bool { return !worktree.IsManifest(name) })
 		v.warnings = notCheckedOut(repository, absent) // the run need not use them
 	}
 	for _, s := range sources {
@@ -50,7 +51,7 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (v
 		for name, versions := range manifests {
 			found = append(found, e.definitionsIn(filepath.Join(s.Dir, name), versions)...)
 		}
-		v.warnings = append(v.warnings, e.checkConfigData(ctx, s.Dir, manifests, runs)...)
+		v.add(e.checkConfigData(ctx, s.Dir, manifests, runs))
 		for _, d := range e.followMoves(found, lookups) {
 			if !s.IsRepository { // without git, every definition would be new
 				d.version = cmp.Or(d.version, d.latest)
@@ -148,17 +149,11 @@ func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs
 		case call.UnlessGone(err) == nil:
 		case !errors.Is(err, errDiffer) || l.inCluster.Name == "":
 			v.warnf("the run may have used the cluster's %s instead of %s: %v", name, d.file, err)
-		case isEdit:
+		case isEdit, d.changed && d.version == d.latest: // without git, a file that differs counts as edited
 			v.failf("the run used the cluster's %s instead of %s: %v", name, d.file, err)
 			v.facts = append(v.facts, "To test "+d.file+" without changing the cluster, move it to the directory of your Pipeline")
 		default: // a pull request would get the cluster's copy too
 			v.warnf("the run used the cluster's %s instead of %s: %v", name, d.file, err)
-		}
-	}
-	family := familyOf(runs)
-	for _, run := range runs { // an edit may be in any step of the definition, even one that mounts no files
-		if d.changed && (d.latest.Kind != crds.KindTask || run.GetLabels()[crds.LabelTask] == d.latest.Name) {
-			v.add(family.unfinished(run))
 		}
 	}
 	return v

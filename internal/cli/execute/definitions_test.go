@@ -152,7 +152,7 @@ func TestEditThatTheRunLeavesOutIsNamed(t *testing.T) {
 		must(t, err)
 		tree, err := worktree.ParseWorkingTree(".")
 		p, err := plan.New(plan.Input{
-			Skip: []string{"slow"}, Definitions: set,
+			Skip: []string{"slow"}, CloneTasks: []string{"fetch"}, Definitions: set,
 			WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())},
 		})
 		must(t, err)
@@ -180,7 +180,7 @@ func TestNewOrMovedDefinitionIsNamedOnlyIfItsChangeDidNotRun(t *testing.T) {
 	}
 	// If the earlier version is not valid, any task may have changed.
 	repaired := "mv ci.yaml .git/; sed 's/finally: /finally: a, other: /' .git/ci.yaml > ci.yaml; " + push + "mv .git/ci.yaml ."
-	eachOmittedTask := collect.Map([]string{"deploy", "fetch", "report"}, func(task string) string {
+	eachOmittedTask := collect.Map([]string{"deploy", "report"}, func(task string) string {
 		return fmt.Sprintf("ci.yaml has your changes to task %q", task) + unused
 	})
 	completed := decode[crds.PipelineRun](t, `{status: {conditions: [{type: Succeeded, status: "True"}], skippedTasks: [{name: deploy}, {name: report}]}}`)
@@ -270,10 +270,9 @@ func TestRunWithoutAnUploadNamesWhatItDidNotTest(t *testing.T) {
 		edit, want string
 		readBefore time.Duration // how long before its last change the command has read the file
 	}{
-		"unchanged":    {edit: ":"},
-		"skipped edit": {edit: "sed -i.old s/old/new/ ci.yaml", want: "Step \"t/s\" was skipped\n"},
-		"moved":        {edit: "git mv ci.yaml old.yaml; " + commit + " -m old; git update-ref refs/remotes/origin/main HEAD; mv old.yaml ci.yaml"},
-		"saved":        {edit: ":", readBefore: time.Hour, want: saved},
+		"unchanged": {edit: ":"},
+		"moved":     {edit: "git mv ci.yaml old.yaml; " + commit + " -m old; git update-ref refs/remotes/origin/main HEAD; mv old.yaml ci.yaml"},
+		"saved":     {edit: ":", readBefore: time.Hour, want: saved},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNamespace(t, "ci.yaml={apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{name: s, image: old}]}}")
@@ -282,7 +281,7 @@ func TestRunWithoutAnUploadNamesWhatItDidNotTest(t *testing.T) {
 			r.plan.ReadAt = r.plan.ReadAt.Add(-tc.readBefore)
 			r.printed.Reset()
 			must(t, r.reportWhatWasTested(t.Context(), decode[crds.TaskRun](t, `{metadata: {labels: {tekton.dev/task: t}},
-				status: {conditions: [{type: Succeeded, status: "True"}], steps: [{name: s, terminationReason: Skipped}]}}`)))
+				status: {conditions: [{type: Succeeded, status: "True"}]}}`)))
 			require.Equal(t, r.printed.String(), tc.want)
 		})
 	}

@@ -171,9 +171,9 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 			want:  "other=1 out/B/replaced/a=1 out/B/replaced/b=1 out/a=2 out/b=2 out/c=1(755) tool=1", printed: replaced("a, b", "out/"),
 		},
 		"modes merge": {
-			before: "w group 1; w key 1; w mine 1; w script 1; w secret 1; chmod 664 group secret; chmod 600 key",
-			steps:  "chmod +x script; chmod 600 secret; w mine 2; chmod 660 key", during: "chmod +x mine",
-			want: "B/replaced/mine=1(755) group=1(664) key=1(600) mine=2(755) script=1(755) secret=1(600)", printed: replaced("mine", ""),
+			before: "w group 1; w key 1; w mine 1; w script 1; w shared 1; chmod 664 group shared; chmod 600 key",
+			steps:  "chmod +x script; chmod 600 shared; w mine 2; chmod 660 key", during: "chmod +x mine",
+			want: "B/replaced/mine=1(755) group=1(664) key=1(600) mine=2(755) script=1(755) shared=1(600)", printed: replaced("mine", ""),
 		},
 		"an uploaded symlink that points outside causes no warning": {before: "ln -s /nowhere l", want: "l->/nowhere"},
 		".git in any spelling": {

@@ -2,46 +2,28 @@ package execute
 
 import (
 	"cmp"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"millrace/crds"
+	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/files/edits"
+	"millrace/internal/cli/worktree"
+	"millrace/internal/engine/variables"
 )
 
-// This file weighs what the steps have found when they checked the files in crds.AnnotationEdits, before and after their commands.
+// This file finds out from the completed runs which tasks got the user's files.
 
-// evidence is what the runs say about their tasks.
+// evidence is what the runs say about their tasks. A matrix counts as one task.
 type evidence struct {
-	verdict
-
-	reports []report // in the order in which the tasks started
-	ran     []string // the tasks, without those that failed before a step could report
-	skipped []string
-}
-
-type report struct {
-	edits.Report
-
-	task      string
-	isFinally bool
-}
-
-func (r report) step() string { return fmt.Sprintf("step %q", r.task+"/"+r.Step) }
-
-// file returns the path of the altered file, without the number of others.
-func (r report) file() string {
-	file, _, _ := strings.Cut(r.Path, " (one of ")
-	return file
+	fetchedBy, mountedBy, others, skipped []string
+	replacedBy                            []string        // the catalog's git-clone has put the server's files in an upload
+	isMounted                             map[string]bool // by uploaded workspace
 }
 
 // gatherEvidence reads runs, which ends with the top-level run.
-func gatherEvidence(runs []runspec.Run) (found evidence) {
+func gatherEvidence(runs []runspec.Run, uploads []worktree.Source) (found evidence) {
 	var tasks []*crds.TaskRun
 	family := familyOf(runs)
 	for _, run := range runs {
@@ -53,103 +35,94 @@ func gatherEvidence(runs []runspec.Run) (found evidence) {
 				found.skipped = append(found.skipped, family.prefix(run)+t.Name)
 			}
 		}
-		if len(runspec.Bindings(run)) > 0 {
-			found.add(family.unfinished(run))
-		}
 	}
+	found.isMounted = map[string]bool{}
 	slices.SortStableFunc(tasks, func(a, b *crds.TaskRun) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
-	for _, task := range tasks {
-		name, reports := family.name(task), edits.ParseReports(task.Status.Annotations[crds.StatusEdits])
-		for _, r := range reports {
-			found.reports = append(found.reports, report{r, name, task.Labels[crds.LabelMemberOf] == "finally"})
+	for _, task := range slices.DeleteFunc(tasks, ranNoStep) {
+		group := &found.others
+		for _, s := range uploads {
+			if mounts(task, runspec.Binding(family.top, s.Workspace)) {
+				group, found.isMounted[s.Workspace] = &found.mountedBy, true
+				if clonesOver(task, s) {
+					found.replacedBy = append(found.replacedBy, family.name(task))
+				}
+			}
 		}
-		if len(reports) > 0 || !task.IsFailed() {
-			found.ran = append(found.ran, name)
+		if task.Status.Annotations[crds.StatusFetched] == "true" {
+			group = &found.fetchedBy
+		}
+		if name := runspec.Selector(family.name(task)).Task(); !slices.Contains(*group, name) {
+			*group = append(*group, name)
 		}
 	}
 	return found
 }
 
-// judge says what the steps have done to the user's changes. cloned means that a task seems to have put a commit in their place.
-//
-// A step may write to a changed file for a good reason, so that is only a fact once a step has run on the user's version from start to end.
-// The changes are untested if the version before them came back, or if every later step started on other content.
-func (found evidence) judge(local localChanges, cloned, allowClone bool) verdict {
-	v, named := found.verdict, map[string]bool{}
-	reports := slices.DeleteFunc(slices.Clone(found.reports), func(r report) bool { return r.isFinally && r.State != edits.Intact })
-	lastIntact, keptAltered := map[string]int{}, map[string]bool{} // by task, and by file
-	for i, r := range reports {
-		if r.State == edits.Intact && !r.isFinally {
-			lastIntact[r.task] = i
-		} else if r.When == edits.Before {
-			keptAltered[r.file()] = true
+func ranNoStep(task *crds.TaskRun) bool {
+	return !slices.ContainsFunc(task.Status.Steps, func(s crds.StepState) bool { return s.Terminated != nil && s.TerminationReason != "Skipped" })
+}
+
+// clonesOver reports whether a task that mounts an upload is the catalog's git-clone, and has cloned from the server into that directory.
+// The plan cannot see such a task in a Pipeline that is only in the cluster.
+func clonesOver(task *crds.TaskRun, upload worktree.Source) bool {
+	output := runspec.Binding(task, "output")
+	if task.Labels[crds.LabelTask] != "git-clone" || output == nil || task.Status.Annotations[crds.StatusFetched] == "true" {
+		return false
+	}
+	dir := path.Join(".", output.SubPath, variables.Values(nil, task.Spec.Params)["subdirectory"].StringVal)
+	return dir == "." || strings.HasPrefix(upload.Into+"/", dir+"/")
+}
+
+// mounts reports whether a task has the volume of one of the top-level run's workspaces.
+func mounts(task *crds.TaskRun, upload *crds.WorkspaceBinding) bool {
+	if claim := upload.PersistentVolumeClaim; claim != nil {
+		return slices.ContainsFunc(task.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
+			return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim.ClaimName
+		})
+	}
+	registry, _ := crds.RegistryWorkspacesOf(task.Annotations, task.Spec.Workspaces) // the task has run, so its annotations are valid
+	return slices.ContainsFunc(registry.Workspaces, func(w crds.RegistryWorkspace) bool { return w.Name == upload.Name })
+}
+
+// judge says which of the plan's uploads no step has got.
+func (found evidence) judge(p *plan.Plan) (v verdict) {
+	if len(found.replacedBy) > 0 && !p.AllowClone {
+		v.failf("task %q has replaced your files with a clone from the server; remove -w so that it clones your commit, or pass --allow-clone",
+			found.replacedBy[0])
+	}
+	if len(found.fetchedBy) > 0 {
+		return v
+	}
+	for _, s := range p.Directories() {
+		if !found.isMounted[s.Workspace] {
+			v.failf("no task that ran uses the workspace %q, so the result does not depend on the upload; check -w and the tasks' when expressions",
+				s.Workspace)
 		}
 	}
-	for i, r := range reports {
-		if r.State == edits.Intact || named[r.State+r.file()] { // later steps only find what an earlier one did
-			continue
-		}
-		named[r.State+r.file()] = true
-		event := fmt.Sprintf("%s was %s %s %s", r.Path, strings.Replace(r.State, edits.Removed, "moved or removed", 1), r.When, r.step())
-		isTracked, isChange := local.tracked[path.Base(r.file())]
-		var replaced string
-		switch {
-		case r.State == edits.Reverted && i >= lastIntact[r.task]: // unless its task has put the file back
-			replaced = " to the version without your changes"
-		case len(lastIntact) > 0:
-		case r.State == edits.Removed && cloned:
-			replaced = ", and a commit took its place"
-		case r.State == edits.Rewritten && isTracked && keptAltered[r.file()]:
-			replaced = ", before any other step had run on your version"
-		}
-		switch {
-		case replaced != "" && !allowClone:
-			v.failf("%s%s", event, replaced)
-		case replaced != "", r.State == edits.Unreadable,
-			isChange && len(lastIntact) == 0 && (isTracked || r.State == edits.Removed || keptAltered[r.file()]):
-			v.warnf("%s, so your version may not have been tested", event)
-		case isChange:
-			v.facts = append(v.facts, event)
-		}
+	if len(p.Directories()) == 0 {
+		v.failf("no step fetched your commit %.7s. A step must fetch it with git, from a URL that git remote -v shows and that has no login. "+
+			"For another clone, pass --clone-task TASK. If the run expects your files in a workspace, pass -w WORKSPACE=.", p.Uploads[0].Commit.ID)
 	}
 	return v
 }
 
-// lastLine names the tasks whose steps all started with the user's files, the other tasks that ran, and the skipped ones.
-// A matrix counts as one task. It returns "" if no step has reported.
+// lastLine names the tasks that got the user's files, and the skipped ones. It returns "" if no task got them.
 func (found evidence) lastLine(subject string) string {
-	if len(found.reports) == 0 {
+	if len(found.fetchedBy) > 0 { // they may have passed the files on
+		found.others = nil
+	} else if len(found.mountedBy) == 0 {
 		return ""
 	}
-	reported, altered := map[string]bool{}, map[string]bool{}
-	for _, r := range found.reports {
-		reported[r.task], altered[r.task] = true, altered[r.task] || r.When == edits.Before || r.State == edits.Reverted
-	}
-	var seen, later, unseen []string
-	for _, name := range found.ran {
-		group := &seen
-		if altered[name] {
-			group = &later
-		} else if !reported[name] {
-			group = &unseen
-		}
-		if task := runspec.Selector(name).Task(); !slices.Contains(*group, task) {
-			*group = append(*group, task)
-		}
-	}
-	line := subject + " were seen by " + strings.Join(seen, ", ")
-	if len(seen) == 0 {
-		line = subject + " were altered during the run"
-	}
+	var parts []string
 	for _, part := range []struct {
 		label string
 		tasks []string
-	}{{"an altered version was seen by", later}, {"not seen by", unseen}, {"skipped:", found.skipped}} {
+	}{{"fetched by", found.fetchedBy}, {"seen by", found.mountedBy}, {"not seen by", found.others}, {"skipped:", found.skipped}} {
 		if len(part.tasks) > 0 {
-			line += "; " + part.label + " " + strings.Join(part.tasks, ", ")
+			parts = append(parts, part.label+" "+strings.Join(part.tasks, ", "))
 		}
 	}
-	return line
+	return subject + " were " + strings.Join(parts, "; ")
 }
 
 // A family knows the parent of each run.
@@ -184,22 +157,4 @@ func (f family) prefix(pipeline *crds.PipelineRun) string {
 		return ""
 	}
 	return f.name(pipeline) + "/"
-}
-
-// unfinished names a task, or each of its steps, that did not run to its end. A failure needs no warning if the top-level run failed too.
-func (f family) unfinished(run runspec.Run) (v verdict) {
-	const ignored = "%s %q failed without failing the run, so it may not have tested your files"
-	switch task, ok := run.(*crds.TaskRun); {
-	case run.Succeeded().Status == corev1.ConditionFalse && f.top.Succeeded().Status == corev1.ConditionTrue:
-		v.warnf(ignored, "task", f.name(run))
-	case ok && !task.IsFailed():
-		for _, step := range task.Status.Steps {
-			if step.IsFailureIgnored() {
-				v.warnf(ignored, "step", f.name(run)+"/"+step.Name)
-			} else if step.TerminationReason == "Skipped" { // the summary shows only skipped tasks
-				v.facts = append(v.facts, fmt.Sprintf("Step %q was skipped", f.name(run)+"/"+step.Name))
-			}
-		}
-	}
-	return v
 }

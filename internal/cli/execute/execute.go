@@ -7,8 +7,8 @@
 //  1. Every PVC, Secret and helper TaskRun is created with the run as its owner.
 //  2. No task starts before the upload is complete. If the upload fails, the run is deleted.
 //  3. A run with uploaded files or a shell starts only if it is marked so that Tekton Chains skips it.
-//  4. Run fails if the steps or the cluster show that something else ran in place of the user's files or definitions. Where it cannot
-//     tell, it warns. Otherwise it states which tasks saw the files (tested.go).
+//  4. Run fails if no step fetched or mounted the user's files, or if the cluster shows that something else ran in place of the user's
+//     definitions. Where it cannot tell, it warns. Otherwise it states which tasks got the files (tested.go).
 //  5. If Kueue queues the run, only Kueue clears its spec.status. The label crds.LabelUploading holds the run back during the set-up.
 package execute
 
@@ -126,8 +126,7 @@ func (e *execution) download(ctx context.Context) error {
 	if len(e.plan.Outputs) == 0 {
 		return nil
 	}
-	sent, _ := e.uploader.Sent()
-	downloader := download.New(e.helpers, e.plan.Outputs, e.plan.ReadAt, sent)
+	downloader := download.New(e.helpers, e.plan.Outputs, e.plan.ReadAt, e.uploader.Sent())
 	if e.isDownloaded = downloader.Wrote; e.Watcher != nil {
 		e.Watcher.IsDownloaded = downloader.Wrote
 	}

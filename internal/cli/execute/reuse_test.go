@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
+	"millrace/internal/base/redirect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
@@ -70,6 +71,7 @@ func (n *namespace) exec(_ context.Context, c cluster.Container, streams remotec
 	}
 	switch {
 	case err != nil:
+	case args[0] == redirect.Host:
 	case args[0] == "sync":
 		err = uploads.Receive(streams.Stdin, streams.Stdout, dirs[0], dirs[1])
 	case args[0] == "blank":

@@ -138,17 +138,16 @@ func (e *execution) setUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	sent, edits := e.uploader.Sent()
-	if err := e.endPending(ctx, map[string]string{crds.AnnotationWorkspaceInputs: inputs, crds.AnnotationEdits: edits.String()}); err != nil {
+	if err := e.endPending(ctx, inputs); err != nil {
 		return fmt.Errorf("start the run, unless it was cancelled: %w", err)
 	}
-	sent.Save(e.run.GetLabels()[crds.LabelUpload])
+	e.uploader.Sent().Save(e.run.GetLabels()[crds.LabelUpload])
 	volumes.Sweep(ctx)
 	return nil
 }
 
-// endPending lets the run start, and adds those of the annotations that are not empty.
-func (e *execution) endPending(ctx context.Context, annotations map[string]string) error {
+// endPending lets the run start, and sets crds.AnnotationWorkspaceInputs unless inputs is empty.
+func (e *execution) endPending(ctx context.Context, inputs string) error {
 	escape := strings.NewReplacer("/", "~1").Replace
 	var operations []cluster.PatchOperation
 	if !e.queuedByKueue {
@@ -160,10 +159,9 @@ func (e *execution) endPending(ctx context.Context, annotations map[string]strin
 	if e.run.GetLabels()[crds.LabelUploading] != "" {
 		operations = append(operations, cluster.PatchOperation{"op": "remove", "path": "/metadata/labels/" + escape(crds.LabelUploading)})
 	}
-	for name, value := range annotations {
-		if value != "" {
-			operations = append(operations, cluster.PatchOperation{"op": "add", "path": "/metadata/annotations/" + escape(name), "value": value})
-		}
+	if inputs != "" {
+		annotation := "/metadata/annotations/" + escape(crds.AnnotationWorkspaceInputs)
+		operations = append(operations, cluster.PatchOperation{"op": "add", "path": annotation, "value": inputs})
 	}
 	return e.client.PatchRun(ctx, e.run, operations...)
 }

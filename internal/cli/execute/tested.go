@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -47,19 +45,19 @@ func (v *verdict) add(other verdict) {
 func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) (err error) {
 	children, readErr := e.descendants(ctx, completed)
 	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
-	local := e.checkLocalFiles(ctx)
+	local, found := e.checkLocalFiles(ctx), gatherEvidence(runs, e.plan.Directories())
 	var v verdict
-	if v.warnings, err = e.plan.VerifyCompleted(completed, children, local.changed); readErr != nil {
-		v.warnf("cannot tell which definitions and files the tasks used: %v", readErr)
-	}
+	v.warnings, err = e.plan.VerifyCompleted(completed)
 	v.add(e.checkDefinitions(ctx, runs))
 	v.add(local.verdict)
-	found := gatherEvidence(runs)
-	if len(e.plan.Uploads) > 0 {
-		v.add(found.judge(local, e.plan.SeemsToReplaceUpload(completed, children), e.plan.AllowClone))
-		if succeeded && err == nil && len(found.reports)+len(v.warnings) == 0 {
-			v.warnf("no step confirmed that it saw your files; check which workspaces and subPaths the tasks mount, and that the controller is 0.6.0 or later")
-		}
+	const unknown = "cannot tell which definitions and files the tasks used: %v"
+	switch {
+	case readErr != nil && len(e.plan.Uploads) == 0:
+		v.warnf(unknown, readErr)
+	case readErr != nil:
+		v.failf(unknown, readErr)
+	case len(e.plan.Uploads) > 0 && err == nil:
+		v.add(found.judge(e.plan))
 	}
 	if !succeeded || e.plan.AllowUntested {
 		v.untested, v.warnings = nil, append(v.untested, v.warnings...)
@@ -84,18 +82,16 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 type localChanges struct {
 	verdict
 
-	changed map[string][]string // the paths of the changes in each workspace, without the files that the run embeds
-	tracked map[string]bool     // whether git knows each change, by its base name; a step reports a file by its path in the container
-	subject string              // what to call the files in the last line
+	subject string // what to call the files in the last line
 }
 
 func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
-	l.changed, l.tracked, l.subject = map[string][]string{}, map[string]bool{}, "Your files"
+	l.subject = "Your files"
 	var parts, saved []string
 	if len(e.plan.Uploads) == 0 {
 		saved = worktree.ChangedSince(e.plan.Files, e.plan.ReadAt)
 	}
-	sent, _ := e.uploader.Sent()
+	sent := e.uploader.Sent()
 	isOwn := func(file string) bool {
 		return e.isDownloaded != nil && e.isDownloaded(file) || worktree.IsOwnOutput(file, e.run.GetName())
 	}
@@ -103,16 +99,16 @@ func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
 		if git.In(s.Root).Line(ctx, "rev-parse", "--show-prefix") != "" { // the rest of the repository may have changes too
 			parts = append(parts, s.Dir)
 		}
-		for _, c := range s.Changed(ctx, sent[s.Root]) {
-			l.subject, l.tracked[path.Base(c.Name)] = "Your latest changes", l.tracked[path.Base(c.Name)] || !c.IsUntracked
-			if !s.IsDefinition(c.Name) && !isOwn(filepath.Join(s.Root, c.Name)) {
-				l.changed[s.Workspace] = append(l.changed[s.Workspace], path.Join(s.Into, c.Name))
-			}
+		if len(s.Changed(ctx)) > 0 {
+			l.subject = "Your latest changes"
 		}
-		if n := len(l.changed[s.Workspace]); n > worktree.MaxEdits {
-			l.facts = append(l.facts, fmt.Sprintf("The steps checked %d of your %d changed files in %s", worktree.MaxEdits, n, s.Dir))
+		absent, hidden := s.LeftOut(ctx)
+		if s.Git && len(hidden) > 0 {
+			l.warnf("the commit lacks your changes to %s, which git is told to overlook; git update-index can clear that flag", collect.List(hidden))
 		}
-		l.untested = append(l.untested, notCheckedOut(s, s.NotCheckedOut(ctx))...)
+		if s.Redirect == nil { // a clone has all files of the commit
+			l.untested = append(l.untested, notCheckedOut(s, absent)...)
+		}
 		files, err := s.SavedSince(sent[s.Root], e.plan.ReadAt)
 		if err != nil {
 			l.warnf("cannot tell whether a file has changed during the run: %v", err)
@@ -120,7 +116,7 @@ func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
 		saved = append(saved, collect.Map(slices.DeleteFunc(files, isOwn), func(file string) string { return strings.TrimPrefix(file, s.Root+"/") })...)
 	}
 	if len(saved) > 0 {
-		l.warnf("%s changed during the run, so the run did not test that; run it again", collect.List(saved))
+		l.warnf("%s changed during the run, so the run did not test that; run it again", collect.List(slices.Compact(slices.Sorted(slices.Values(saved)))))
 	}
 	l.subject = strings.TrimSuffix(l.subject+" in "+collect.List(parts), " in ")
 	return l

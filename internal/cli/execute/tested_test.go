@@ -1,7 +1,6 @@
 package execute
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -12,32 +11,40 @@ import (
 	"testing"
 
 	"millrace/crds"
-	"millrace/internal/base/collect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
-	"millrace/internal/files/edits"
 	"millrace/test/util/require"
 )
 
-// sharedClaimRun binds two workspaces to one PVC. Its scripts reveal nothing, so only the steps' evidence can cause a warning. The task
-// "unit" may be skipped, and takes its Task from the cluster.
+// sharedClaimRun binds two workspaces to one PVC. The task "unit" may be skipped, and takes its Task from the cluster.
 const sharedClaimRun = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {
   workspaces: [{name: source, persistentVolumeClaim: {claimName: c}}, {name: app, subPath: app, persistentVolumeClaim: {claimName: c}}],
   pipelineSpec: {workspaces: [{name: source}, {name: app}], tasks: [
     {name: build, workspaces: [{name: source}, {name: app}], taskSpec: {workspaces: [{name: source}, {name: app}], steps: [{image: i, script: ./ci}]}},
     {name: unit, when: [{cel: "true"}], taskRef: {name: unit}, workspaces: [{name: app}]}]}}}`
 
-// startOnWorkingTree does what millrace run does without -f, until the run of sharedClaimRun starts.
+const cloningRun = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: r}, spec: {
+  workspaces: [{name: source, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}],
+  pipelineSpec: {tasks: [{name: build, taskSpec: {steps: [{image: i, script: git clone https://example.com/team/app $(workspaces.source.path)}]}}]}}}`
+
+// A task's report for lastLines has some of these words.
+const mounted, fetched, noStep = "mounted ", "fetched ", "no step"
+
 func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
+	return n.startWith(sharedClaimRun, "app/build")
+}
+
+// startWith does what millrace run does without -f, until a run starts.
+func (n *namespace) startWith(text string, caches ...string) (*localRun, runspec.Run) {
 	t := n.t
-	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(sharedClaimRun)})
+	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(text)})
 	must(t, err)
 	tree, err := worktree.ParseWorkingTree(".")
+	checkout := tree.Checkout(t.Context())
 	p, err := plan.New(plan.Input{
-		Caches: []string{"app/build"}, Definitions: set,
-		WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: tree.Checkout(t.Context())},
+		Caches: caches, Definitions: set, Uploaded: &checkout, WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: checkout},
 	})
 	must(t, err)
 	r := n.createFor(p)
@@ -50,16 +57,23 @@ func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
 // lastLines completes a run of sharedClaimRun, and returns what the command prints, and its error. A task without an entry in reports is skipped.
 func (n *namespace) lastLines(r *localRun, status string, reports map[string]string) string {
 	var children, skipped []string
-	for task, spec := range map[string]string{"build": "{}", "unit": "{taskRef: {name: unit}}"} {
+	for task, spec := range map[string]string{"build": "", "unit": "taskRef: {name: unit}, "} {
 		report, ran := reports[task]
 		if !ran {
 			skipped = append(skipped, "{name: "+task+", reason: Because}")
 			continue
 		}
 		children = append(children, fmt.Sprintf("{kind: TaskRun, name: %s-%s, pipelineTaskName: %[2]s}", r.run.Name, task))
-		n.Apply("taskruns/ci/"+r.run.Name+"-"+task, fmt.Sprintf(`{spec: %s, status: {annotations: {%s: %q}},
-			metadata: {labels: {tekton.dev/pipelineRunUID: %q, tekton.dev/pipelineTask: %s, tekton.dev/task: %[5]s}}}`,
-			spec, crds.StatusEdits, report, r.run.UID, task))
+		workspaces, steps := "", "{name: s, terminated: {exitCode: 0}}"
+		if strings.Contains(report, mounted) {
+			workspaces = "{name: w, persistentVolumeClaim: {claimName: " + filepath.Base(n.volume(r.execution.run, "source")) + "}}"
+		}
+		if strings.Contains(report, noStep) {
+			steps = ""
+		}
+		n.Apply("taskruns/ci/"+r.run.Name+"-"+task, fmt.Sprintf(`{spec: {%sworkspaces: [%s]}, status: {steps: [%s], annotations: {%s: "%t"}},
+			metadata: {labels: {tekton.dev/pipelineRunUID: %q, tekton.dev/pipelineTask: %s, tekton.dev/task: %[7]s}}}`,
+			spec, workspaces, steps, crds.StatusFetched, strings.Contains(report, fetched), r.run.UID, task))
 	}
 	n.Apply("pipelineruns/ci/"+r.run.Name, "status: {childReferences: ["+strings.Join(children, ",")+"], skippedTasks: ["+strings.Join(skipped, ",")+"]}")
 	completed, err := r.client.AwaitRun(n.t.Context(), n.complete(r, status).run)
@@ -72,20 +86,6 @@ func (n *namespace) lastLines(r *localRun, status string, reports map[string]str
 }
 
 func (v verdict) lines() []string { return slices.Concat(v.untested, v.warnings, v.facts) }
-
-// runStep runs a script in one of a run's workspaces, between the checks that the entrypoint makes. It returns the output and the report.
-func (n *namespace) runStep(run runspec.Run, workspace, script string) (output, report string) {
-	var list edits.List
-	must(n.t, json.Unmarshal([]byte(run.GetAnnotations()[crds.AnnotationEdits]), &list))
-	b := runspec.Binding(run, workspace)
-	dir := filepath.Join(n.volume(run, workspace), b.SubPath)
-	files := list.Mounted(edits.ClaimPrefix+b.PersistentVolumeClaim.ClaimName, b.SubPath, dir)
-	finish := edits.Check(files)
-	if output = shell(n.t, dir, script); len(files) == 0 {
-		return output, ""
-	}
-	return output, "s " + finish() + "\n"
-}
 
 // Guarantee 4: success without a warning means that the edit was tested.
 func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
@@ -103,7 +103,6 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	}
 	resets := []string{
 		"git checkout -q -- .; BUILD", "git clean -qf; BUILD", "git stash -q; BUILD git stash pop -q >/dev/null 2>&1 || :",
-		"git diff --quiet $PUSHED main || git show $PUSHED:./main >main; BUILD",
 	}
 	counts := map[string]int{}
 	for seed := range uint64(5) {
@@ -121,10 +120,9 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 			} else if random.IntN(2) == 0 {
 				script = resets[random.IntN(len(resets))]
 			}
-			tested, report := n.runStep(run, "app", "PUSHED=origin/main; "+strings.Replace(script, "BUILD", build, 1))
-			reports := map[string]string{"build": report}
+			tested, reports := shell(t, n.volume(run, "source")+"/app", strings.Replace(script, "BUILD", build, 1)), map[string]string{"build": mounted}
 			if random.IntN(6) > 0 {
-				_, reports["unit"] = n.runStep(run, "app", ":")
+				reports["unit"] = mounted
 				tested += require.ReadFile(t, inCluster)
 			}
 			if random.IntN(6) == 0 { // the user goes on working
@@ -154,64 +152,30 @@ func TestSuccessWithoutAWarningHasTestedTheEdit(t *testing.T) {
 	}
 }
 
-func TestLastLinesSayWhatHappenedToTheFiles(t *testing.T) {
+func TestExitCodeRestsOnWhatTheStepsFetchedOrMounted(t *testing.T) {
 	const (
-		seen     = "Your latest changes were seen by build; not seen by unit\n"
-		altered  = "; an altered version was seen by build; not seen by unit\n"
-		doubt    = ", so your version may not have been tested\nThe uploaded files were altered during the run" + altered
-		failed   = "error: the run succeeded, but did not test your changes:\n  "
-		allow    = "\nIf that is intended, pass --allow-untested"
-		reverted = failed + `main.c was reverted during step "build/s" to the version without your changes` + allow
-		revert   = "git show origin/main:./main.c >main.c"
+		failed = "error: the run succeeded, but did not test your changes:\n  "
+		unused = failed + `no task that ran uses the workspace "source", so the result does not depend on the upload`
 	)
-	for name, tc := range map[string]struct{ edit, first, second, want string }{
-		"edit":                   {"w main.c new", ":", "cat main.c", seen},
-		"no edit":                {":", ":", "cat main.c", "Your files were seen by build; not seen by unit\n"},
-		"no edit, and a cleanup": {"touch -d 2001-01-01 gen.c", "rm -r ./*", ":", "Your files were altered during the run" + altered},
-		"git restores the edit":  {"w main.c new; w added x", "git reset -q --hard; git clean -qfdx; git stash -q", "cat main.c", seen},
-		"formatter":              {"w main.c new", "sed -i s/x/y/ main.c", "cat main.c", `main.c was rewritten during step "build/s"` + "\n" + seen},
-		"stamp after the test":   {"w main.c new", "cat main.c", "echo 1.2 >>main.c", `main.c was rewritten during step "build/s"` + "\n" + seen},
-		"cleanup after the test": {"w main.c new", "cat main.c", "rm ./*", `main.c was moved or removed during step "build/s"` + "\n" + seen},
-		"moved": {"w main.c new", "mkdir src; mv main.c src", ":",
-			`millrace: warning: main.c was moved or removed during step "build/s"` + doubt},
-		"old report": {"w report old", "echo new >report", ":", `millrace: warning: report was rewritten during step "build/s"` + doubt},
-		"every step writes": {"w main.c new", "echo a >main.c; w main.c new", "w main.c new",
-			`millrace: warning: main.c was rewritten during step "build/s", so your version may not have been tested` +
-				"\nThe uploaded files were seen by build; not seen by unit\n"},
-		"reverted":          {"w main.c new", revert, "cat main.c", reverted},
-		"reverted later":    {"w main.c new", "ls", revert + "; cat main.c", reverted},
-		"commit reverted":   {"w main.c new; " + commit + " -am new", "ls", revert, reverted},
-		"deletion reverted": {"rm main.c", "ls", revert, reverted},
-		"overwritten": {"w main.c new", "echo released >main.c", "cat main.c",
-			failed + `main.c was rewritten during step "build/s", before any other step had run on your version` + allow},
+	for name, tc := range map[string]struct {
+		run     string
+		reports map[string]string
+		want    string
+	}{
+		"mounted":     {sharedClaimRun, map[string]string{"build": mounted, "unit": ""}, "Your latest changes were seen by build; not seen by unit\n"},
+		"not mounted": {sharedClaimRun, map[string]string{"unit": ""}, unused},
+		"no step ran": {sharedClaimRun, map[string]string{"build": mounted + noStep}, unused},
+		"fetched":     {cloningRun, map[string]string{"build": fetched, "unit": ""}, "Your latest changes were fetched by build\n"},
+		"not fetched": {cloningRun, map[string]string{"build": "", "unit": ""}, failed + "no step fetched your commit "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := newNamespace(t, "app/main.c=old", "app/gen.c=old")
-			shell(t, ".", "git init -q; git add .; "+commit+" -m first; git update-ref refs/remotes/origin/main HEAD; cd app; "+tc.edit)
-			r, run := n.startOnWorkingTree()
-			_, first := n.runStep(run, "app", tc.first)
-			_, second := n.runStep(run, "app", tc.second)
-			reports := map[string]string{"build": strings.ReplaceAll(first+second, n.volume(run, "app")+"/app/", ""), "unit": ""}
-			require.Equal(t, n.lastLines(r, "True", reports), tc.want)
+			n := newNamespace(t, "app/main.c=old")
+			shell(t, ".", "git init -q; git remote add origin git@example.com:team/app; git add .; "+commit+" -m first; w app/main.c new")
+			r, _ := n.startWith(tc.run)
+			require.Contains(t, n.lastLines(r, "True", tc.reports), tc.want)
 			r.plan.AllowUntested = true
-			require.Equal(t, strings.Contains(n.lastLines(r, "True", reports), "error"), false)
+			require.Equal(t, strings.Contains(n.lastLines(r, "True", tc.reports), "error"), false)
 		})
-	}
-}
-
-func TestLastLineNamesTheTasksByWhatTheySaw(t *testing.T) {
-	for reports, want := range map[string]string{
-		"a=s intact,b=,finally=s removed during f":       "F were seen by a, finally; not seen by b",
-		"a=s rewritten during f,b=s rewritten before f":  "F were seen by a; an altered version was seen by b",
-		"a=s removed during f\nt removed before f,a=,b=": "F were altered during the run; an altered version was seen by a; not seen by b",
-		"a=": "",
-	} {
-		found := gatherEvidence(collect.Map(strings.Split(reports, ","), func(entry string) runspec.Run {
-			name, report, _ := strings.Cut(entry, "=")
-			return decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {labels: {tekton.dev/pipelineTask: %s, tekton.dev/memberOf: %[1]s}},
-				status: {annotations: {%s: %q}}}`, name, crds.StatusEdits, report))
-		}))
-		require.Equal(t, found.lastLine("F"), want)
 	}
 }
 
@@ -219,36 +183,7 @@ func TestSkippedReleaseIsAFact(t *testing.T) {
 	n := newNamespace(t, "app/main=old")
 	shell(t, ".", "git init -q")
 	r, _ := n.startOnWorkingTree()
-	require.Equal(t, n.lastLines(r, "True", map[string]string{"build": "s intact\n"}), "Your latest changes were seen by build; skipped: unit\n")
-}
-
-func TestSkippedStepOfASucceededTaskIsNamed(t *testing.T) {
-	for status, want := range map[string][]string{"True": {`Step "a/unit" was skipped`}, "False": nil} {
-		task := decode[crds.TaskRun](t, fmt.Sprintf(`{metadata: {name: a}, spec: {workspaces: [{name: source}]},
-			status: {conditions: [{type: Succeeded, status: %q}], steps: [{name: first}, {name: unit, terminationReason: Skipped}]}}`, status))
-		require.Equal(t, gatherEvidence([]runspec.Run{task}).facts, want)
-	}
-}
-
-func TestIgnoredFailureIsNamed(t *testing.T) {
-	const (
-		child     = `{metadata: {name: a}, spec: {workspaces: [%s]}, status: {conditions: [{type: Succeeded, status: %q}], %s}}`
-		continued = "steps: [{name: s, terminationReason: Continued, terminated: {exitCode: 1, reason: Completed}}]"
-		ignored   = " failed without failing the run, so it may not have tested your files"
-	)
-	for _, tc := range []struct {
-		child     runspec.Run
-		top, want string
-	}{
-		{decode[crds.TaskRun](t, fmt.Sprintf(child, "{name: w}", "False", "")), "True", `task "a"` + ignored},
-		{decode[crds.PipelineRun](t, fmt.Sprintf(child, "{name: w}", "False", "")), "True", `task "a"` + ignored},
-		{decode[crds.TaskRun](t, fmt.Sprintf(child, "{name: w}", "True", continued)), "True", `step "a/s"` + ignored},
-		{decode[crds.TaskRun](t, fmt.Sprintf(child, "{name: w}", "False", "")), "False", ""},
-		{decode[crds.TaskRun](t, fmt.Sprintf(child, "", "False", "")), "True", ""},
-	} {
-		top := decode[crds.PipelineRun](t, fmt.Sprintf(child, "{name: w}", tc.top, ""))
-		require.Equal(t, strings.Join(gatherEvidence([]runspec.Run{tc.child, top}).warnings, "\n"), tc.want)
-	}
+	require.Equal(t, n.lastLines(r, "True", map[string]string{"build": mounted}), "Your latest changes were seen by build; skipped: unit\n")
 }
 
 func TestLastLineNamesAnUploadedPartOfTheRepository(t *testing.T) {
@@ -269,7 +204,7 @@ func TestUnreadableTaskRunsAreNamed(t *testing.T) {
 			}
 			n.Handle("GET .*/taskruns$", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "forbidden", http.StatusForbidden) })
 			printed := n.lastLines(r, "True", map[string]string{"unit": ""})
-			require.Contains(t, printed, "warning: cannot tell which definitions and files the tasks used: forbidden")
+			require.Contains(t, printed, "cannot tell which definitions and files the tasks used: forbidden")
 			require.Equal(t, strings.Contains(printed, "were seen"), false)
 		})
 	}

@@ -50,7 +50,11 @@ func build(ctx context.Context, c *Commit, entry, previous string) error {
 	}
 	b.writeShallow(s.shallow)
 
-	b.packHistory(ctx, previous)
+	if s.isServed {
+		b.packAll(ctx, previous)
+	} else {
+		b.packHistory(ctx, previous)
+	}
 	b.addPack(ctx, "", b.writeRefs(ctx))
 	if b.cutHistory() && c.Head != "" {
 		describe := []string{"describe", "--tags", "--always", c.Head}

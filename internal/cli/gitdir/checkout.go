@@ -77,6 +77,7 @@ func (clone *Clone) checkOut(ctx context.Context, c *Commit, prefix string, loca
 	for i, size := range objectSizes(ctx, git, c.files) {
 		e := c.files[i]
 		file, found := local(e.name)
+		found = found && !e.assumeUnchanged                                     // the commit lacks its edits
 		isSame := file.Size+int64(len(file.Link)) == size && !converted[e.name] // a conversion of line endings changes the size
 		switch {
 		case e.skipWorktree: // outside a sparse checkout

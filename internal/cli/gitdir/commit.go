@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -33,15 +34,17 @@ type Commit struct {
 	workTree, cache string
 	newObjects      string // the directory with the objects that the user's repository lacks
 	maxCommits      int
+	storedKiB       int64
 	files           []indexEntry
 	submodules      map[string]*Commit // those that are checked out, and any other repository inside the work tree
 }
 
 // Options configure CommitChanges.
 type Options struct {
-	Cache      string // the directory for new objects and generated directories
-	Exclude    string // a pattern of untracked files to leave out
-	HideBranch bool   // put the commit on the branch that a run's guessed values name, as is always done for the default branch
+	Cache      string                 // the directory for new objects and generated directories
+	Exclude    string                 // a pattern of untracked files to leave out
+	Withhold   func(file string) bool // reports whether to leave out another untracked file, by its absolute path
+	HideBranch bool                   // put the commit on the branch that a run's guessed values name, as is always done for the default branch
 }
 
 // CommitChanges returns the commit for the repository whose top directory is workTree.
@@ -73,12 +76,60 @@ func CommitChanges(ctx context.Context, workTree string, options Options) (*Comm
 		return nil, err
 	}
 	c.files = st.entries(ctx)
+	for i, e := range c.files {
+		if e.skipWorktree && (!s.sparse || exists(filepath.Join(workTree, e.name))) { // the flag hides an edit, as the other one does
+			c.files[i].skipWorktree, c.files[i].assumeUnchanged = false, true
+		}
+	}
+	for line := range strings.Lines(userRunner(workTree).run(ctx, "", "count-objects", "--verbose")) {
+		if name, value, _ := strings.Cut(strings.TrimSpace(line), ": "); name == "size" || name == "size-pack" {
+			kib, _ := strconv.ParseInt(value, 10, 64) // the sum only decides the size of a PVC
+			c.storedKiB += kib
+		}
+	}
 	if changes := st.changes(ctx); changes != "" || len(s.merged) > 0 {
 		c.Time = cmp.Or(c.Time, rootTime)
 		c.ID = st.isolated.run(ctx, c.importStream(changes), "fast-import", "--quiet")
 	}
 	s.moveHead(c.ID, options.HideBranch)
 	return c, cmp.Or(st.err, st.isolated.err)
+}
+
+// HideTags removes the tags of the commit, because a script that finds one may publish a release. It keeps those that are among the
+// values that the user has passed. If tag is not empty, the user has declared that the commit has that tag.
+func (c *Commit) HideTags(passed []string, tag string) {
+	const prefix = "refs/tags/"
+	isOnCommit := func(name string) bool { return cmp.Or(c.tagged[name], c.tags[name]) == c.ID }
+	for name := range c.tags {
+		if isOnCommit(name) && !slices.Contains(passed, name) && !slices.Contains(passed, strings.TrimPrefix(name, prefix)) {
+			delete(c.tags, name)
+			delete(c.tagged, name)
+		}
+	}
+	if name := prefix + tag; tag != "" && c.ID != "" && !isOnCommit(name) {
+		c.tags[name] = c.ID
+		delete(c.tagged, name)
+	}
+}
+
+// Changes returns the files that a pull request from the commit would change, by git's letter for the kind of change.
+// target is a branch of origin.
+func (c *Commit) Changes(ctx context.Context, target string) (map[string][]string, error) {
+	if c.published[target] == "" {
+		return nil, fmt.Errorf("git knows no branch origin/%s", target)
+	}
+	git := userRunner(c.workTree)
+	git.Env = append(git.Env, "GIT_ALTERNATE_OBJECT_DIRECTORIES="+quote(c.newObjects))
+	base := git.run(ctx, "", "merge-base", c.published[target], c.ID)
+	records, files := split(git.run(ctx, "", "diff-tree", "-r", "-z", "--name-status", "--find-renames", base, c.ID)), map[string][]string{}
+	for len(records) > 1 {
+		kind := records[0][:1]
+		if kind == "R" { // the old name comes first
+			records = records[1:]
+		}
+		files[kind], records = append(files[kind], records[1]), records[2:]
+	}
+	return files, git.err
 }
 
 // importStream returns the input for git fast-import. Unlike git write-tree, that command never touches an object that exists already.
@@ -136,7 +187,12 @@ func (st *stager) entries(ctx context.Context) []indexEntry {
 }
 
 func (st *stager) stageAll(ctx context.Context, options Options) error {
-	repositories := st.revealHiddenChanges(ctx)
+	repositories := map[string]bool{}
+	for _, e := range st.entries(ctx) {
+		if e.mode == modeSubmodule && exists(filepath.Join(st.commit.workTree, e.name, ".git")) {
+			repositories[e.name] = true
+		}
+	}
 	var deleted, changed []string
 	for pair := range slices.Chunk(split(st.run(ctx, "", "diff-files", "-z", "--name-status", "--no-renames", "--ignore-submodules=dirty")), 2) {
 		if status, name := pair[0], pair[1]; status == "D" {
@@ -149,7 +205,7 @@ func (st *stager) stageAll(ctx context.Context, options Options) error {
 	for _, name := range split(st.run(ctx, "", "ls-files", "-z", "--others", "--exclude-standard", "--exclude="+options.Exclude)) {
 		if dir, isRepository := strings.CutSuffix(name, "/"); isRepository {
 			repositories[dir] = true
-		} else {
+		} else if options.Withhold == nil || !options.Withhold(filepath.Join(st.commit.workTree, name)) {
 			changed = append(changed, name)
 		}
 	}
@@ -165,26 +221,6 @@ func (st *stager) stageAll(ctx context.Context, options Options) error {
 	}
 	st.runFor(ctx, links, "update-index", "-z", "--index-info")
 	return st.err
-}
-
-// revealHiddenChanges clears the flags that make git overlook an edit, except outside a sparse checkout. It returns the submodules that are checked out.
-func (st *stager) revealHiddenChanges(ctx context.Context) (submodules map[string]bool) {
-	submodules = map[string]bool{}
-	var assumed, skipped []string
-	for _, e := range st.entries(ctx) {
-		if e.mode == modeSubmodule && exists(filepath.Join(st.commit.workTree, e.name, ".git")) {
-			submodules[e.name] = true
-		}
-		if e.assumeUnchanged {
-			assumed = append(assumed, e.name)
-		}
-		if e.skipWorktree && (!st.commit.sparse || exists(filepath.Join(st.commit.workTree, e.name))) {
-			skipped = append(skipped, e.name)
-		}
-	}
-	st.runFor(ctx, assumed, "update-index", "-z", "--no-assume-unchanged", "--stdin")
-	st.runFor(ctx, skipped, "update-index", "-z", "--no-skip-worktree", "--stdin")
-	return submodules
 }
 
 // stageFiles stages files in two passes, because git updates the time of an object that it is asked to store again, even in the user's

@@ -7,6 +7,8 @@
 //   - HEAD, the current branch, its upstream, origin's default branch, and the tags in their history
 //   - the latest MaxCommits commits of each, and the files of their tips, of the merge bases and of the branch's own commits
 //
+// It can also build the server's repository after a push of that commit (serve.go).
+//
 // Guarantees:
 //
 //  1. Every object is reachable from a ref that the directory has.
@@ -51,7 +53,9 @@ func (c *Commit) export(ctx context.Context) (entry string, _ error) {
 	return entry, build(ctx, c, entry, tidy(c.cache, prefix))
 }
 
-func (c *Commit) entryPrefix() string { return filepath.Join(c.cache, digest(c.workTree)+"-") }
+func (c *Commit) entryPrefix() string {
+	return filepath.Join(c.cache, digest(fmt.Sprint(c.workTree, c.isServed))+"-")
+}
 
 // tidy deletes old entries from the cache. It returns the most recently used entry whose path starts with prefix, or "".
 func tidy(cache, prefix string) (latest string) {

@@ -86,7 +86,7 @@ func TestGitPrintsWhatItPrintsAfterARealCommit(t *testing.T) {
 			shell(t, local, `export LOCAL=1 GIT_AUTHOR_NAME='millrace run' GIT_AUTHOR_EMAIL=millrace@localhost
 				export GIT_AUTHOR_DATE="$(git log -1 --format=%ct 2>/dev/null || echo `+rootTime+`) +0000"
 				eval "$(export -p | grep GIT_AUTHOR | sed s/AUTHOR/COMMITTER/)"
-				git update-index --no-assume-unchanged d/b 2>&1 || :; git add -A; git commit -qm '`+message+`' || :`)
+				git add -A; git commit -qm '`+message+`' || :; git update-index --no-assume-unchanged d/b 2>&1 && git checkout -q d/b || :`)
 			const commands = `for command in 'describe --tags --dirty' describe diff 'diff HEAD' 'diff --cached' 'status --short' 'rev-parse HEAD' 'log -1' \
 				'log --oneline' 'show --stat' 'diff origin/main' 'diff origin/HEAD...HEAD' 'log -p origin/main..' 'rev-parse @{upstream}' 'ls-files -sv'
 				do echo "# $command"; out=$(git $command 2>&1) && echo "$out"; done; :`

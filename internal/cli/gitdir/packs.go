@@ -24,7 +24,7 @@ const maxOwnCommits = 100
 
 type pack struct {
 	name   string
-	commit string // "" for the last pack
+	commit string // "" for the last pack; in the server's repository, several commits with spaces between them
 }
 
 // file returns the path of the pack's file with the given extension.
@@ -88,9 +88,7 @@ func (b *builder) packHistory(ctx context.Context, previous string) {
 			histories[i], b.parents[ids[0]] = append(histories[i], ids[0]), ids[1:]
 		}
 	}
-	if previous != "" {
-		b.keepPacks(ctx, previous)
-	}
+	b.keepPacks(ctx, previous)
 	for i, tip := range tips {
 		commits := tip + "\n"
 		if tip == b.usersHead {
@@ -110,25 +108,38 @@ func (b *builder) ownCommits(ctx context.Context) (lines string) {
 	return strings.Join(slices.DeleteFunc(commits, func(id string) bool { return !b.inHistory(id) }), "\n")
 }
 
-func (b *builder) keepPacks(ctx context.Context, previous string) {
+// packsToKeep returns the packs of the cache entry previous, which may be "".
+func packsToKeep(previous string) []pack {
+	if previous == "" {
+		return nil
+	}
 	packs, _ := readPackList(previous) // a pack that cannot be kept is built again
 	if len(packs) > maxPacks {
-		packs = packs[:1]
+		return packs[:1]
 	}
+	return packs
+}
+
+// linkPack adds a pack of the cache entry previous, and reports whether it has succeeded.
+func (b *builder) linkPack(previous string, p pack) bool {
 	from := filepath.Join(previous, "git")
-	for _, p := range packs {
-		if !b.inHistory(p.commit) {
+	if !exists(p.file(from, ".idx")) || os.Link(p.file(from, ".pack"), p.file(b.gitDir, ".pack")) != nil {
+		return false
+	}
+	b.err, b.packs = cmp.Or(b.err, os.Link(p.file(from, ".idx"), p.file(b.gitDir, ".idx"))), append(b.packs, p)
+	return true
+}
+
+func (b *builder) keepPacks(ctx context.Context, previous string) {
+	for _, p := range packsToKeep(previous) {
+		if !b.inHistory(p.commit) || !b.linkPack(previous, p) {
 			continue
 		}
-		index, err := os.ReadFile(p.file(from, ".idx"))
-		if err != nil || os.Link(p.file(from, ".pack"), p.file(b.gitDir, ".pack")) != nil {
-			continue
-		}
-		b.err = cmp.Or(b.err, os.WriteFile(p.file(b.gitDir, ".idx"), index, 0o444))
+		index, err := os.ReadFile(p.file(b.gitDir, ".idx"))
+		b.err = cmp.Or(b.err, err)
 		for line := range strings.Lines(b.run(ctx, string(index), "show-index")) {
 			b.packed[strings.Fields(line)[1]] = true
 		}
-		b.packs = append(b.packs, p)
 	}
 }
 

@@ -12,7 +12,11 @@ import (
 	"millrace/internal/cli/git"
 )
 
-const originHead = "refs/remotes/origin/HEAD"
+const (
+	heads      = "refs/heads/"
+	origin     = "refs/remotes/origin/"
+	originHead = origin + "HEAD"
+)
 
 // A state holds all that is read from the user's repository, except for the objects and the index. Equal states give equivalent directories.
 type state struct {
@@ -29,6 +33,11 @@ type state struct {
 	tags       map[string]string // the object of each tag, by full name
 	tagged     map[string]string // the object that each annotated tag finally points to
 	shallow    []string
+
+	published   map[string]string // the commit of each of origin's branches, by short name
+	ownBranches []string          // the names under which a push would have the commit; the first is the one that a run's guessed values name
+	isServed    bool              // the directory is the server's repository instead of a clone (serve.go)
+	base        string            // there, the commit of the default branch
 }
 
 func readState(ctx context.Context, workTree string) (*state, error) {
@@ -58,6 +67,7 @@ func readState(ctx context.Context, workTree string) (*state, error) {
 // readRefs reads the allowed refs.
 func (s *state) readRefs(ctx context.Context, git *runner) {
 	s.symrefs, s.branches, s.tags, s.tagged = map[string]string{}, map[string]string{}, map[string]string{}, map[string]string{}
+	s.published = map[string]string{}
 	branch := git.find(ctx, "symbolic-ref", "--quiet", "HEAD")
 	if branch != "" {
 		s.symrefs["HEAD"] = branch
@@ -75,6 +85,9 @@ func (s *state) readRefs(ctx context.Context, git *runner) {
 	}
 	for line := range strings.Lines(git.find(ctx, "show-ref", "--head", "--dereference")) {
 		id, name, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
+		if short, ok := strings.CutPrefix(name, origin); ok && name != originHead {
+			s.published[short] = id
+		}
 		switch tag, peeled := strings.CutSuffix(name, "^{}"); {
 		case name == "HEAD":
 			s.head = id
@@ -92,13 +105,16 @@ func (s *state) readRefs(ctx context.Context, git *runner) {
 // moveHead makes commit the tip of the current branch. A pull request cannot come from the default branch, so HEAD leaves that one.
 // It also adds the branches that the run's guessed values name.
 func (s *state) moveHead(commit string, hideBranch bool) {
-	const heads, origin = "refs/heads/", "refs/remotes/origin/"
 	branch := strings.TrimPrefix(s.symrefs["HEAD"], heads)
 	local := git.Checkout{ID: s.checkoutID, Branch: branch}.LocalBranch()
 	if s.usersHead, s.head = s.head, commit; commit == "" {
 		return
 	}
-	if hideBranch || branch == "main" || branch == "master" || origin+branch == s.symrefs[originHead] {
+	isDefault := branch == "main" || branch == "master" || origin+branch == s.symrefs[originHead]
+	if s.ownBranches = []string{local}; branch != "" && !isDefault {
+		s.ownBranches = append(s.ownBranches, branch)
+	}
+	if hideBranch || isDefault {
 		branch, s.symrefs["HEAD"] = local, heads+local
 	}
 	s.branches[heads+local], s.branches[heads+cmp.Or(branch, local)] = commit, commit

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,26 +27,4 @@ func (a Arguments) skipFlags(spec *crds.PipelineSpec, tasks []string) string {
 		return ""
 	}
 	return "--skip " + strings.Join(tasks, " --skip ")
-}
-
-// pushWarning returns the warning for a task that has the user's files and runs git push.
-func (p *planner) pushWarning(t *sourceTask) string {
-	warning := t.String() + " runs git push, which may publish your uncommitted files"
-	if flags := p.args.skipFlags(p.pipeline, t.path[:min(len(t.path), 1)]); flags != "" {
-		return warning + "; if so, pass " + flags
-	}
-	return warning + "; if so, guard it with a when expression"
-}
-
-// doesMoreError returns the error for a clone that has other work. That work may be a test, so the error suggests leaving it out only if
-// nothing runs after it.
-func (p *planner) doesMoreError(f fetch) error {
-	t, alternative := f.task, "pass --clone-task "+f.name()+" to leave it out anyway"
-	if f.step != wholeTask && f.step < len(t.spec.Steps)-1 ||
-		p.pipeline != nil && slices.ContainsFunc(runspec.WithDependents(p.pipeline, t.path[:1]), func(task string) bool {
-			return task != t.path[0] && !p.args.omits(task)
-		}) {
-		alternative = orAsWritten
-	}
-	return fmt.Errorf("%s clones the repository and also does other work, so it cannot be left out; move the clone to a step of its own, or %s", f, alternative)
 }

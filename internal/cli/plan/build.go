@@ -81,7 +81,7 @@ func (e *embedder) pipelineRun(target, local *lint.Object, run *crds.PipelineRun
 			return err
 		}
 	}
-	if args.omitsTasks() || args.substitution != nil {
+	if run.Spec.PipelineSpec != nil && (args.omitsTasks() || args.substitution != nil) {
 		dropUnusedInputs(run, args)
 	}
 	e.supplyInputs(pipelineDeclarations(owner, run.Spec.PipelineSpec), &run.Spec.Params, &run.Spec.Workspaces)

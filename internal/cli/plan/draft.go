@@ -16,7 +16,7 @@ import (
 	"millrace/internal/cli/runspec"
 )
 
-// This file lists the tasks of a run before it is built, so that the planner can look for the clone.
+// This file lists the tasks of a run before it is built, so that the planner can decide how it gets the working tree.
 
 // draft lists the tasks of target with their local definitions. Unlike build, it tolerates missing inputs, and errors in tasks that may be left out.
 func (p *planner) draft(target *lint.Object) error {
@@ -44,16 +44,33 @@ func (p *planner) draft(target *lint.Object) error {
 	if err := declared.bindParams(params, p.args.Params); err != nil {
 		return err
 	}
+	p.supplyRequired(declared, params)
 	for _, name := range slices.Concat(collect.Map(declared.workspaces, workspaceName), collect.Map(p.bindings, bindingName)) {
 		appendOnce(&p.workspaces, name)
 		mounts[name] = mount{upload: name}
 	}
 	maps.Copy(mounts, p.plan.enclosingMounts(p.bindings))
 	p.tasks = e.plan.sourceTasks(run, mounts)
-	for _, t := range p.tasks {
-		p.fetches = append(p.fetches, t.fetches()...)
-	}
 	return nil
+}
+
+// supplyRequired passes the values that the run will get for its required params, so that the draft shows which tasks have them.
+func (p *planner) supplyRequired(d declarations, params *crds.Params) {
+	isMissing := func(spec crds.ParamSpec) bool { return spec.Default == nil && !runspec.HasParam(*params, spec.Name) }
+	var urls []string
+	for _, spec := range d.params {
+		if isMissing(spec) && urlParam.MatchString(normalize(spec.Name)) {
+			urls = append(urls, spec.Name)
+		}
+	}
+	if len(urls) == 1 && cloneWords.MatchString(jsonOf(p.Definitions.Target.Typed)+jsonOf(p.pipeline)) {
+		p.params[urls[0]] = p.facts.url
+	}
+	for _, spec := range d.params {
+		if value := cmp.Or(p.facts.value(spec.Name), p.params[spec.Name]); value != "" && isMissing(spec) {
+			*params = append(*params, crds.Param{Name: spec.Name, Value: crds.NewString(value)})
+		}
+	}
 }
 
 func (e *embedder) draftPipelineRun(target *lint.Object) (run *crds.PipelineRun, owner *lint.Object, err error) {
@@ -65,8 +82,7 @@ func (e *embedder) draftPipelineRun(target *lint.Object) (run *crds.PipelineRun,
 		if owner, err = e.find(target, crds.KindPipeline, ref.Name, ref.ResolverRef); err != nil {
 			return nil, nil, err
 		} else if owner == nil {
-			return nil, nil, fmt.Errorf("%s runs %s, which is not in your files, so its clone cannot be replaced with your working tree; "+
-				"put a copy of the Pipeline beside the run and refer to it by name, or %s", definitions.Describe(target), e.plan.External[0], orAsWritten)
+			return run, target, nil
 		}
 	}
 	if owner.Kind == crds.KindPipeline {

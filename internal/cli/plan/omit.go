@@ -33,7 +33,7 @@ func (a Arguments) omitsByFlag(task string) bool {
 // PipelineRun that the run's pipelineSpec came from. Call omitTasks before any definitions are embedded in that spec.
 func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arguments) error {
 	spec := run.Spec.PipelineSpec
-	if err := checkOmissions(owner, spec, args); err != nil || !args.omitsTasks() && args.substitution == nil {
+	if err := checkOmissions(owner, spec, args); err != nil || spec == nil || !args.omitsTasks() && args.substitution == nil {
 		return err
 	}
 	omitted := map[string]crds.PipelineTask{}

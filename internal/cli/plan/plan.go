@@ -1,13 +1,13 @@
 // Package plan is the second phase of "millrace run". It computes the run to create, and uses no client, file or process.
 //
-//	replace the clone (workingtree.go) ─▶ build the run (build.go) ─▶ add transfers and secrets ─▶ verify (verify.go)
+//	decide how it gets the files (workingtree.go) ─▶ build the run (build.go) ─▶ add transfers and secrets ─▶ verify (verify.go)
 //
 // Guarantees:
 //
 //  1. New never modifies its input.
 //  2. An embedded definition behaves like a referenced one. Where it cannot, New returns an error or a warning.
 //  3. New rejects an unknown or missing param, workspace, result or placeholder.
-//  4. If a task may test other files than the user sent, and the steps' own check cannot see that, New and VerifyCompleted warn.
+//  4. New reads no script. It leaves out a clone only if the user names it, or if it is the catalog's git-clone and cannot run.
 //  5. New guesses only if Input.WorkingTree is set, and Plan.Summary reports every guess.
 package plan
 
@@ -41,7 +41,7 @@ type Arguments struct {
 	StorageClass       string
 	Debug              bool
 	AllowUntested      bool     // succeed although something else ran in place of the user's changes
-	AllowClone         bool     // let a task clone a repository over uploaded files
+	AllowClone         bool     // with uploaded files, let the run's git reach the server
 	CloneTasks         []string // the tasks or steps that the working tree replaces, or CloneAuto or CloneNone
 
 	substitution *substitution // set in Plan.args if the working tree replaces the run's clone
@@ -60,6 +60,8 @@ type Input struct {
 	Outputs     []Output
 	Secrets     map[string]*Secret // by the name that the YAML uses
 	ReadAt      time.Time
+	// IsMissing reports whether the cluster is known to lack a Task. It is nil in a dry run.
+	IsMissing func(Need) bool
 }
 
 // A WorkingTree is the directory to test in place of the run's clone.
@@ -93,11 +95,10 @@ type Plan struct {
 	wholeMatrices  []string  // the tasks of --failed whose failed combinations cannot be selected
 	args           Arguments // the user's flags, and the changes that make the run test the working tree
 	inputs         *definitions.Set
-	shared         map[string]mount     // the workspaces that are directories of an uploaded one
-	unresolved     []Need               // the references by name that have no local definition
-	doubts         []string             // warnings that the run may not use the definitions or files that the user intends
-	earlierUploads []string             // for a run exported from a cluster, the workspaces that still hold the original run's upload
-	actions        map[actionKey]string // the inlined StepActions whose names suggest a git clone
+	shared         map[string]mount // the workspaces that are directories of an uploaded one
+	unresolved     []Need           // the references by name that have no local definition
+	doubts         []string         // warnings that the run may not use the definitions or files that the user intends
+	earlierUploads []string         // for a run exported from a cluster, the workspaces that still hold the original run's upload
 }
 
 // New returns the plan for in. After an error, the plan is incomplete but not nil, because its Findings and Summary may explain the error.
@@ -128,7 +129,9 @@ func New(in Input) (*Plan, error) {
 	}
 	p.args = p.withUploadsAsPVCs()
 	in.Arguments = p.args
-	err = e.build(set.Target, p.args)
+	if err = e.build(set.Target, p.args); err == nil {
+		p.addRepository(&in)
+	}
 	e.explain(used)
 	if err != nil {
 		p.Run = nil
@@ -139,13 +142,12 @@ func New(in Input) (*Plan, error) {
 	if err := cmp.Or(missing, p.addTransfers(set.Target.Typed), p.addSecrets(in.Secrets)); err != nil {
 		return p, err
 	}
-	p.Warnings = append(p.Warnings, p.serverClones(in.WorkingTree)...)
 	p.noteCheckout(in.Uploaded)
-	return p, p.verifyAsWritten()
+	return p, p.verifyAsWritten(&in)
 }
 
 func newEmbedder(in *Input) *embedder {
-	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments, actions: map[actionKey]string{}}
+	p := &Plan{Uploads: slices.Clone(in.Uploads), Outputs: in.Outputs, Debug: in.Debug, ReadAt: in.ReadAt, args: in.Arguments}
 	p.AllowUntested, p.AllowClone = in.AllowUntested, in.AllowClone
 	p.inputs, p.Files = in.Definitions, collect.Map(in.Definitions.Objects, (*lint.Object).File)
 	return &embedder{Input: in, plan: p, rivalsNoted: map[*lint.Object]bool{}}

@@ -42,7 +42,7 @@ func fromText(files string) definitions.Source {
 // read returns the input for New, as the command does.
 func read(t *testing.T, source definitions.Source, args Arguments) Input {
 	t.Helper()
-	in := Input{Arguments: args}
+	in := Input{Arguments: args, IsMissing: func(n Need) bool { return n.Namespace == "" }}
 	for _, flag := range args.Workspaces {
 		if name, value, _ := strings.Cut(flag, "="); worktree.IsSource(flag) {
 			upload, err := worktree.ParseSource(name, value)
@@ -53,8 +53,11 @@ func read(t *testing.T, source definitions.Source, args Arguments) Input {
 	if source.Root != "" {
 		tree, err := worktree.ParseWorkingTree(source.Root)
 		in.WorkingTree = &WorkingTree{tree, err, tree.Checkout(t.Context())}
-		source.Uploaded = &in.WorkingTree.Checkout
+		in.Uploaded = &in.WorkingTree.Checkout
+	} else if repository := in.Repository(); repository != nil {
+		in.Uploaded = new(repository.Checkout(t.Context()))
 	}
+	source.Uploaded = in.Uploaded
 	var err error
 	in.Definitions, err = definitions.Load(t.Context(), source)
 	require.NoError(t, err)

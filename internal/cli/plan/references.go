@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"millrace/crds"
+	"millrace/internal/base/redirect"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
@@ -60,6 +62,17 @@ func (e *embedder) checkHubFlags() (err error) {
 		}
 	}
 	return err
+}
+
+// isOwn reports whether address is the working tree's repository or a fork of it. known is false if there is no way to tell.
+func (in *Input) isOwn(address string) (own, known bool) {
+	repository := git.WebURL(address)
+	if repository == nil || strings.ContainsAny(repository.Path, "${") {
+		return false, false
+	}
+	remotes := in.WorkingTree.Checkout.Remotes
+	own = slices.ContainsFunc(remotes, func(remote string) bool { return strings.EqualFold(path.Base(remote), path.Base(repository.Path)) })
+	return own || repository.Host == redirect.Host, len(remotes) > 0
 }
 
 // findInRepository returns the local definition for a git reference to the working tree's own repository, or nil. If the reference
@@ -117,7 +130,7 @@ func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
 				}
 			}
 		}
-		if len(locations) > 0 {
+		if len(locations) > 0 && (e.IsMissing == nil || e.IsMissing(ref)) {
 			advice := "add its file with -f"
 			if e.plan.args.substitution != nil { // -f would turn the substitution off
 				advice = "use --from-hub, put a copy beside the run"
@@ -143,6 +156,9 @@ func (e *embedder) checkPlaceholders() (err error) {
 		advice := placeholderAdvice(name)
 		if s := e.plan.args.substitution; s != nil && s.facts.commit == "" && name == "revision" && e.Definitions.PipelinesAsCode {
 			advice = "your files are in no git repository, so run git init, or " + advice
+		}
+		if e.WorkingTree != nil && strings.Contains(name, "files.") {
+			advice = "it can use only files, and needs the target branch of the remote origin, so run git fetch origin, or " + advice
 		}
 		err = errors.Join(err, fmt.Errorf("the placeholder {{ %s }} has no value; %s", name, advice))
 	}

@@ -35,9 +35,6 @@ func (e *embedder) inlineStepActions(referrer *lint.Object, steps []crds.Step, t
 		if err := inlineStepAction(step, action.Spec, index()); err != nil {
 			return fmt.Errorf("cannot embed %s: %w", definitions.Describe(local), err)
 		}
-		if cloneName.MatchString(local.Name) {
-			e.plan.actions[actionKey{step.Name, step.Image}] = local.Name
-		}
 	}
 	return nil
 }

@@ -9,10 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/reference"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/redirect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
@@ -44,12 +47,12 @@ type substitution struct {
 	stepResults  map[string]constants // the values of the $(steps.STEP.results.NAME) of those steps
 	lostResults  map[string]bool      // the task results that those steps write, as TASK.NAME
 	params       map[string]string    // values for the params that name the clone's URL and revision
-	revisions    map[string]bool      // the revisions that the replaced clones would have fetched
+	revisions    map[string]bool      // the revisions that the clones would fetch as written
 	uploads      map[string]string    // the subdirectory that receives the working tree, by workspace
-	cloneTargets map[string]bool      // the workspaces that other repositories are cloned into
+	kept         []string             // the tasks that --only keeps, because they may clone
+	cloneBytes   int64                // the room that a workspace needs if the run clones for itself, or else 0
 
-	problems     []error // reported together with the missing inputs
-	warnings     []string
+	problems     []error  // reported together with the missing inputs
 	supplied     []string // the values that were guessed, as the flags that override them
 	dropped      []string // what was left out for lack of a value
 	clusterTasks []string // the names of the ClusterTasks that are looked up as Tasks
@@ -58,11 +61,11 @@ type substitution struct {
 func newSubstitution(c git.Checkout) *substitution {
 	facts := commitFacts{commit: c.Commit, time: c.Time, url: c.URL}
 	if c.Commit != "" {
-		facts.branch = c.LocalBranch()
+		facts.branch, facts.url = c.LocalBranch(), cmp.Or(c.URL, redirect.StandInURL)
 	}
 	return &substitution{
 		facts: facts, tasksLeftOut: map[string]bool{}, steps: map[string][]int{}, stepNames: map[string][]string{}, stepResults: map[string]constants{},
-		lostResults: map[string]bool{}, params: map[string]string{}, uploads: map[string]string{}, cloneTargets: map[string]bool{},
+		lostResults: map[string]bool{}, params: map[string]string{}, uploads: map[string]string{},
 		revisions: map[string]bool{},
 	}
 }
@@ -231,11 +234,14 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	if s == nil {
 		return
 	}
-	e.missing, e.plan.Warnings = append(e.missing, s.problems...), append(e.plan.Warnings, s.warnings...)
+	e.missing = append(e.missing, s.problems...)
 	for _, p := range d.params {
 		value := cmp.Or(s.facts.value(p.Name), s.params[p.Name])
 		if value == "" || runspec.HasParam(*params, p.Name) || defaulting.ParamType(p) != crds.ParamTypeString || len(p.Enum) > 0 {
 			continue
+		}
+		if p.Default != nil && s.cloneBytes > 0 { // git clone --branch accepts no commit
+			value = s.facts.branch
 		}
 		if p.Default == nil || e.defaultNamesOtherFiles(p) {
 			*params = append(*params, crds.Param{Name: p.Name, Value: crds.NewString(value)})
@@ -244,15 +250,7 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	}
 	lacksValue := func(text string) bool { _, missing := e.Definitions.Unmask(text); return len(missing) > 0 }
 	for _, w := range d.workspaces {
-		switch i := slices.IndexFunc(*bindings, func(b crds.WorkspaceBinding) bool { return b.Name == w.Name }); {
-		case i >= 0 && w.Optional && (*bindings)[i].Secret != nil && lacksValue((*bindings)[i].Secret.SecretName):
-			*bindings = slices.Delete(*bindings, i, i+1)
-			appendOnce(&s.dropped, fmt.Sprintf("the optional workspace %q", w.Name))
-		case i < 0 && !w.Optional && (s.cloneTargets[w.Name] || scratchWorkspace.MatchString(w.Name) && !settingsWorkspace.MatchString(w.Name)):
-			binding, _ := parseBinding(w.Name, "new-pvc:1Gi")
-			*bindings = append(*bindings, binding)
-			appendOnce(&s.supplied, "-w "+w.Name+"=new-pvc:1Gi")
-		}
+		e.supplyWorkspace(w, bindings)
 	}
 	for _, metadata := range []map[string]string{e.plan.Run.GetLabels(), e.plan.Run.GetAnnotations()} {
 		for _, key := range slices.Sorted(maps.Keys(metadata)) {
@@ -264,7 +262,51 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	}
 }
 
-// defaultNamesOtherFiles reports whether a param's default is the revision of the replaced clone, or a branch that a guard depends on.
+func (e *embedder) supplyWorkspace(w crds.PipelineWorkspaceDeclaration, bindings *[]crds.WorkspaceBinding) {
+	s, i := e.plan.args.substitution, slices.IndexFunc(*bindings, func(b crds.WorkspaceBinding) bool { return b.Name == w.Name })
+	var placeholders []string
+	if i >= 0 && (*bindings)[i].Secret != nil {
+		_, placeholders = e.Definitions.Unmask((*bindings)[i].Secret.SecretName)
+	}
+	isRequired, clones := i < 0 && !w.Optional, s.cloneBytes > 0
+	switch {
+	case w.Optional && len(placeholders) > 0:
+		*bindings = slices.Delete(*bindings, i, i+1)
+		appendOnce(&s.dropped, fmt.Sprintf("the optional workspace %q", w.Name))
+	case clones && slices.Contains(placeholders, "git_auth_secret"):
+		(*bindings)[i] = emptyLogin(w.Name)
+	case clones && isRequired && e.isOnlyGitLogin(w.Name):
+		*bindings = append(*bindings, emptyLogin(w.Name))
+	case isRequired && (clones || scratchWorkspace.MatchString(w.Name)) && !settingsWorkspace.MatchString(w.Name):
+		binding, _ := parseBinding(w.Name, newPVC(s.cloneBytes))
+		*bindings = append(*bindings, binding)
+		appendOnce(&s.supplied, "-w "+w.Name+"="+newPVC(s.cloneBytes))
+	}
+}
+
+// isOnlyGitLogin reports whether the run passes a workspace only under the names that the catalog's git-clone has for a login.
+func (e *embedder) isOnlyGitLogin(workspace string) bool {
+	for _, t := range e.plan.sourceTasks(e.plan.Run, map[string]mount{workspace: {upload: workspace}}) {
+		for name := range t.mounts {
+			if name != "ssh-directory" && name != "basic-auth" {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// emptyLogin returns a binding with the files of the Secret that Pipelines-as-Code creates for a clone. They are empty, because a redirected
+// clone needs no login. The downward API provides them without a Secret, which the user may not be allowed to create.
+func emptyLogin(workspace string) crds.WorkspaceBinding {
+	files := collect.Map([]string{".gitconfig", ".git-credentials"}, func(name string) corev1.DownwardAPIVolumeFile {
+		return corev1.DownwardAPIVolumeFile{Path: name, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['empty']"}}
+	})
+	sources := []corev1.VolumeProjection{{DownwardAPI: &corev1.DownwardAPIProjection{Items: files}}}
+	return crds.WorkspaceBinding{Name: workspace, Projected: &corev1.ProjectedVolumeSource{Sources: sources}}
+}
+
+// defaultNamesOtherFiles reports whether a param's default is the revision of the clone, or a branch that a guard or a group depends on.
 // Such a default, as in branch=main, would describe the user's files as something that may be released.
 func (e *embedder) defaultNamesOtherFiles(p crds.ParamSpec) (found bool) {
 	name := normalize(p.Name)
@@ -272,6 +314,7 @@ func (e *embedder) defaultNamesOtherFiles(p crds.ParamSpec) (found bool) {
 		return true
 	}
 	if branchName.MatchString(name) {
+		found = strings.Contains(e.plan.Run.GetAnnotations()[crds.AnnotationConcurrencyGroup], "$(params."+p.Name+")")
 		runspec.EachObject(runspec.Tree(e.plan.Run), "", func(at string, fields map[string]any) {
 			found = found || strings.HasSuffix(at, ".when") && slices.ContainsFunc(reference.Spellings("params", p.Name), func(variable string) bool {
 				return mentions(fields, "$("+variable+")")
@@ -286,8 +329,10 @@ func (p *Plan) summarize(target *lint.Object, fromCheckout []string) []string {
 	s := cmp.Or(p.args.substitution, &substitution{})
 	first := fmt.Sprintf("Running %s from %s", definitions.Describe(target), cmp.Or(target.File(), "stdin"))
 	switch {
-	case len(p.Uploads) > 0:
-		first += " on your files (-w " + strings.Join(collect.Map(p.Uploads, worktree.Source.String), " -w ") + ")"
+	case len(p.Directories()) > 0:
+		first += " on your files (-w " + strings.Join(collect.Map(p.Directories(), worktree.Source.String), " -w ") + ")"
+	case p.Redirects():
+		first += fmt.Sprintf(" on your files, which its clones get as commit %.7s", s.facts.commit)
 	case p.args.substitution == nil:
 		first += " as written, without your files"
 	case len(s.tasksLeftOut)+len(s.steps) > 0:
@@ -303,6 +348,9 @@ func (p *Plan) summarize(target *lint.Object, fromCheckout []string) []string {
 	}
 	if len(leftOut) > 0 {
 		first += ", leaving out " + strings.Join(leftOut, ", ")
+	}
+	if len(s.kept) > 0 {
+		first += ", keeping " + collect.List(slices.Sorted(slices.Values(s.kept))) + " for the source"
 	}
 	second, values := []string{}, slices.Clone(s.supplied)
 	for _, assignment := range fromCheckout {

@@ -53,7 +53,10 @@ func (p *Plan) withUploadsAsPVCs() Arguments {
 	args := p.args
 	args.Workspaces = slices.Clone(args.Workspaces)
 	for _, s := range p.Uploads {
-		flag := s.Workspace + "=new-pvc:" + cmp.Or(s.Size, fmt.Sprintf("%dGi", 1+(4*s.Tree.Bytes)>>30))
+		flag := s.Workspace + "=new-pvc:" + s.Size
+		if s.Size == "" {
+			flag = s.Workspace + "=" + newPVC(4*s.Tree.Bytes)
+		}
 		if i := slices.IndexFunc(args.Workspaces, worktree.IsSource); i >= 0 { // the user's uploads come first, in the order of their flags
 			args.Workspaces[i] = flag
 		} else {
@@ -96,7 +99,7 @@ func (p *Plan) addTransfers(written metav1.Object) error {
 		for _, omitted := range s.Tree.Omitted {
 			p.Warnings = append(p.Warnings, filepath.Join(s.Dir, omitted)+" is not uploaded, because it is not a file, directory or symlink")
 		}
-		if s.Git {
+		if s.Git && s.Redirect == nil {
 			trustRepositories(run)
 		}
 	}
@@ -147,10 +150,13 @@ func (p *Plan) checkOutputs() error {
 // keepCaches applies the values of --cache. Each is a path relative to the uploaded directories, which a run gets from the previous run.
 func (p *Plan) keepCaches() error {
 	for _, dir := range p.args.Caches {
-		if len(p.Uploads) == 0 {
+		if len(p.Directories()) == 0 && p.Redirects() {
+			return fmt.Errorf("--cache %s: the run clones into a new directory each time; "+
+				"pass --clone-task TASK to upload your files instead, or remove the flag", dir)
+		} else if len(p.Uploads) == 0 {
 			return fmt.Errorf("--cache %s: the run uploads no directory; pass -w NAME=./DIR, or remove the flag", dir)
 		}
-		for i := range p.Uploads {
+		for i := range p.Directories() {
 			if err := keepCache(&p.Uploads[i], path.Clean(dir)); err != nil {
 				return fmt.Errorf("--cache %s: %w", dir, err)
 			}

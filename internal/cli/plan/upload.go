@@ -1,9 +1,7 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -11,8 +9,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/cli/git"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/files/uploads"
 )
 
 // This file decides which workspace and directory receive the working tree.
@@ -24,31 +22,35 @@ var (
 	settingsWorkspace = regexp.MustCompile(`(?i)` + credentialWorkspace.String() + `|settings|token|key|npmrc`)
 )
 
-// upload adds the upload that puts the working tree in f's destination. It keeps the options of a flag that the user passed.
-func (p *planner) upload(f fetch) error {
-	if !slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.runs(t) && t.uses(f.workspace) }) {
+// upload adds the upload that puts the working tree in c's destination. It keeps the options of a flag that the user passed.
+func (p *planner) upload(c clone) error {
+	if !slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.runs(t) && t.uses(c.workspace) }) {
 		return nil
 	}
-	if dir, done := p.uploads[f.workspace]; done && dir != f.dir {
+	if dir, done := p.uploads[c.workspace]; done && dir != c.dir {
 		return fmt.Errorf("the repository is cloned into both %s and %s of workspace %q, but an upload goes to one place; %s",
-			dir, f.dir, f.workspace, orAsWritten)
+			dir, c.dir, c.workspace, orAsWritten)
 	} else if done {
 		return nil
 	}
-	tree, i := p.WorkingTree.Source, slices.Index(p.plan.Uploaded(), f.workspace)
-	switch flag := slices.IndexFunc(p.Workspaces, func(flag string) bool { return strings.HasPrefix(flag, f.workspace+"=") }); {
+	tree, i := p.WorkingTree.Source, slices.Index(p.plan.Uploaded(), c.workspace)
+	switch flag := slices.IndexFunc(p.Workspaces, func(flag string) bool { return strings.HasPrefix(flag, c.workspace+"=") }); {
 	case i >= 0:
 	case flag >= 0:
 		return fmt.Errorf("-w %s: this workspace receives your files in place of %s; remove the flag, name a ./DIRECTORY, or %s",
-			p.Workspaces[flag], f, orAsWritten)
+			p.Workspaces[flag], c, orAsWritten)
 	case p.WorkingTree.Err != nil:
-		return fmt.Errorf("-w %s=%s: %w", f.workspace, tree.Dir, p.WorkingTree.Err)
+		return fmt.Errorf("-w %s=%s: %w", c.workspace, tree.Dir, p.WorkingTree.Err)
+	case c.dir == "." && (c.task != nil && !c.task.isGitClone() || len(p.args.Skip) > 0) && p.missingDirectory(c.workspace) != "":
+		return fmt.Errorf("a task uses %s in workspace %q, which your files lack; "+
+			"pass -w %[2]s=%[3]s,into=%[1]s if the clone went there, or else -w %[2]s=%[3]s",
+			p.missingDirectory(c.workspace), c.workspace, tree.Dir)
 	default:
-		tree.Workspace = f.workspace
+		tree.Workspace = c.workspace
 		i, p.plan.Uploads = len(p.plan.Uploads), append(p.plan.Uploads, tree)
 	}
 	s := &p.plan.Uploads[i]
-	dir, placeholders := p.Definitions.Unmask(f.dir)
+	dir, placeholders := p.Definitions.Unmask(c.dir)
 	var run runspec.Run = &crds.TaskRun{}
 	if p.pipeline != nil {
 		run = &crds.PipelineRun{}
@@ -60,10 +62,10 @@ func (p *planner) upload(f fetch) error {
 	case dir == "." || strings.Contains(s.Options, ",into="):
 	case strings.Contains(unknown, "$(context.") || strings.Contains(unknown, "$(tasks."): // the user cannot know the value either
 		p.problems = append(p.problems, fmt.Errorf("%s clones into %s, which is not known before the run; make it clone into a fixed directory, or %s",
-			f, dir, orAsWritten))
+			c, dir, orAsWritten))
 	case strings.ContainsAny(unknown, "$,*`") || len(placeholders) > 0 || !filepath.IsLocal(dir):
 		p.problems = append(p.problems, fmt.Errorf("%s clones into %s, which is not known before the run; pass the value that it needs, or -w %s,into=DIR",
-			f, dir, s))
+			c, dir, s))
 	default:
 		s.Into, s.Options = dir, s.Options+",into="+dir
 	}
@@ -73,8 +75,22 @@ func (p *planner) upload(f fetch) error {
 	if s.Git && tree.Commit != nil && s.Root == tree.Root { // the guessed values name that commit and its branch
 		s.Commit = tree.Commit
 	}
-	p.uploads[f.workspace] = f.dir
+	p.uploads[c.workspace] = c.dir
 	return nil
+}
+
+// missingDirectory returns the only directory of a workspace that a remaining task names, if the working tree does not have it.
+func (p *planner) missingDirectory(workspace string) string {
+	for _, t := range p.tasks {
+		for name, m := range t.mounts {
+			dir, _, _ := strings.Cut(t.onlyPathIn(name, wholeTask), "/")
+			isLocal := slices.ContainsFunc(p.WorkingTree.Source.Tree.Entries, func(e uploads.Entry) bool { return e.Name == dir })
+			if m.upload == workspace && m.subPath == "" && p.runs(t) && dir != "" && !isLocal {
+				return dir
+			}
+		}
+	}
+	return ""
 }
 
 // RunVariables returns the variables that the directory of an upload may contain, with their values for run.
@@ -93,26 +109,6 @@ func (p *planner) uploadWithoutClone() error {
 	}
 	candidates := slices.DeleteFunc(slices.Clone(p.workspaces), func(name string) bool { return !p.mayHoldSource(name) })
 	candidates = collect.Prefer(candidates, sourceWorkspace.MatchString)
-	for _, f := range p.fetches {
-		if p.runs(f.task) && (len(candidates) == 0 || slices.Contains(candidates, f.workspace) && !dependencyDir.MatchString("/"+f.dir)) {
-			if f.doesMore {
-				return p.doesMoreError(f)
-			}
-			err := fmt.Errorf("%s clones %s, which is not a remote of this repository; pass --clone-task %s to replace it with your files, or %s",
-				f, displayURL(f.url), f.name(), orAsWritten)
-			if p.replace(f) != nil || p.checkRemainingTasks() != nil {
-				return err
-			}
-			p.problems = append(p.problems, err) // plan as if the user had followed the advice, to find what else is missing
-			return nil
-		}
-	}
-	for _, t := range p.tasks {
-		if p.runs(t) && !p.args.AllowClone && p.isRepositoryURL(paramLike(t.params, urlParam)) {
-			return fmt.Errorf("%s gets the repository's URL, so it may fetch the source itself; pass --clone-task %s if it only clones, "+
-				"--allow-clone if it does not clone, or %s", t, cmp.Or(path.Join(t.path...), "STEP"), strings.TrimPrefix(orAsWritten, "pass "))
-		}
-	}
 	switch {
 	case len(candidates) == 0:
 		return nil
@@ -122,24 +118,10 @@ func (p *planner) uploadWithoutClone() error {
 		return fmt.Errorf("cannot tell whether the PVC of workspace %q holds the source or other data; pass -w %[1]s=%s to test your files there, or %s",
 			candidates[0], p.root, orAsWritten)
 	case len(candidates) == 1:
-		return p.upload(fetch{workspace: candidates[0], dir: "."})
+		return p.upload(clone{workspace: candidates[0], dir: "."})
 	default:
 		return fmt.Errorf("cannot tell which of the workspaces %s takes your files; name it, as in -w %s=%s", collect.List(candidates), candidates[0], p.root)
 	}
-}
-
-// displayURL returns an address without its credentials.
-func displayURL(address string) string {
-	if web := git.WebURL(address); web != nil {
-		return web.String()
-	}
-	return "a repository"
-}
-
-// isRepositoryURL reports whether a param's value is the URL of this repository, or will be once substitute.go fills it in.
-func (p *planner) isRepositoryURL(value string) bool {
-	own, _ := p.isOwn(value)
-	return own || repositoryURLName.MatchString(normalize(wholeParam(value)))
 }
 
 func (p *planner) mayHoldSource(workspace string) bool {

@@ -11,6 +11,8 @@ import (
 
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/git"
+	"millrace/internal/cli/gitdir"
+	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
 
@@ -48,8 +50,11 @@ const (
 	output    = `workspaces: [{name: output, workspace: ws}]`
 	fromParam = `params: [{name: url, value: $(params.url)}]`
 	catalog   = `{name: fetch, taskRef: {name: git-clone}, ` + fromParam + `, ` + output + `}`
-	makeTask  = `{name: test, runAfter: [fetch], taskRef: {name: make}, workspaces: [{name: ws}]}`
-	replaced  = `Running Pipeline "p" from stdin on your files (-w ws=.,git=true), leaving out task "fetch"`
+	hubClone  = `{name: fetch, taskRef: {resolver: hub, params: [{name: name, value: git-clone}, {name: version, value: "0.9"}]}, ` +
+		fromParam + `, ` + output + `}`
+	makeTask   = `{name: test, runAfter: [fetch], taskRef: {name: make}, workspaces: [{name: ws}]}`
+	redirected = `Running Pipeline "p" from stdin on your files, which its clones get as commit `
+	replaced   = `Running Pipeline "p" from stdin on your files (-w ws=.,git=true), leaving out task "fetch"`
 )
 
 func pipelineOfTasks(tasks ...string) string {
@@ -68,24 +73,70 @@ func remoteClone(resolver, params string) string {
 	return `{name: fetch, taskRef: {resolver: ` + resolver + `, params: [` + params + `]}, ` + fromParam + `, ` + output + `}`
 }
 
-func TestWorkingTreeReplacesEachKindOfCloneTask(t *testing.T) {
+// Guarantee 4.
+func TestEveryCloneThatCanRunStaysAsWritten(t *testing.T) {
 	enterRepository(t)
 	for name, fetch := range map[string]string{
-		"catalog":     catalog,
-		"ClusterTask": strings.Replace(catalog, "git-clone", "git-clone, kind: ClusterTask", 1),
-		"hub":         remoteClone("hub", `{name: name, value: git-clone}`),
-		"cluster":     remoteClone("cluster", `{name: name, value: git-clone}, {name: namespace, value: tasks}`),
-		"http":        remoteClone("http", `{name: url, value: "https://example.com/0.9/git-clone.yaml"}`),
-		"git":         remoteClone("git", `{name: url, value: "https://example.com/c"}, {name: pathInRepo, value: t/git-clone.yaml}`),
-		"by name":     strings.Replace(catalog, "git-clone", "get-source", 1),
-		"script":      scripted("fetch", "", `git clone $(params.url) .`),
-		"fork":        scripted("fetch", "", `git clone https://example.org/upstream/app.git .`),
-		"steps":       scripted("fetch", "", `rm -rf ./*`, `git clone $(params.url) .`, `git checkout main`),
+		"hub":            hubClone,
+		"cluster":        remoteClone("cluster", `{name: name, value: git-clone}, {name: namespace, value: tasks}`),
+		"http":           remoteClone("http", `{name: url, value: "https://example.com/0.9/git-clone.yaml"}`),
+		"OCI artifact":   remoteClone("bundles", `{name: bundle, value: b}, {name: name, value: git-clone-oci-ta}, {name: kind, value: task}`),
+		"another name":   strings.Replace(catalog, "git-clone", "clone-and-test", 1),
+		"script":         scripted("fetch", "", `git clone $(params.url) . && make`),
+		"steps":          scripted("fetch", "", `rm -rf ./*`, `git init; git fetch $(params.url)`, `git reset --hard FETCH_HEAD`),
+		"with a matrix":  strings.Replace(hubClone, "taskRef", "matrix: {params: [{name: depth, value: [a, b]}]}, taskRef", 1),
+		"nested":         `{name: fetch, workspaces: [{name: ws}], pipelineSpec: {tasks: [` + scripted("inner", "", `git clone $(params.url)`) + `]}}`,
+		"unknown reason": `{name: fetch, taskRef: {name: s2i}, params: [{name: SCRIPT, value: "oc new-build git@example.com:Team/app.git $(params.url)"}]}`,
 	} {
-		report, run := substitute(t, pipelineOfTasks(fetch, makeTask), Arguments{})
-		if report != replaced || strings.Contains(run, "fetch") || strings.Contains(run, "url") {
-			t.Errorf("%s: %s\n%s", name, report, run)
+		report, run := substitute(t, pipelineOfTasks(fetch, makeTask), Arguments{Params: []string{"url=https://example.com/team/app"}})
+		if !strings.HasPrefix(report, redirected) || strings.Contains(report, "leaving out") || !strings.Contains(run, "name: millrace-repository") {
+			t.Errorf("%s: %s", name, report)
 		}
+	}
+}
+
+func TestCatalogsCloneIsReplacedOnlyIfItCannotRunOrWouldDeleteFiles(t *testing.T) {
+	enterRepository(t)
+	installed := hubClone
+	for name, tc := range map[string]struct {
+		fetch string
+		args  Arguments
+		want  string
+	}{
+		"missing":             {catalog, Arguments{}, replaced},
+		"missing ClusterTask": {strings.Replace(catalog, "git-clone", "git-clone, kind: ClusterTask", 1), Arguments{}, replaced},
+		"--from-hub":          {catalog, Arguments{FromHub: []string{"git-clone=0.9"}}, redirected},
+		"--cache":             {installed, Arguments{Caches: []string{"deps"}}, replaced},
+		"-w":                  {installed, Arguments{Workspaces: []string{"ws=."}}, replaced},
+		"--clone-task":        {scripted("fetch", "", "get $(params.url)"), Arguments{CloneTasks: []string{"fetch"}}, replaced},
+		"--clone-task with a directory": {
+			scripted("fetch", "", "get $(workspaces.ws.path)"), Arguments{CloneTasks: []string{"fetch"}, Workspaces: []string{"ws=.,into=app"}}, "into=app",
+		},
+		"--cache with any clone": {scripted("fetch", "", "git clone $(params.url) ."), Arguments{Caches: []string{"deps"}}, "pass --clone-task TASK"},
+	} {
+		if report, _ := substitute(t, pipelineOfTasks(tc.fetch, makeTask), tc.args); !strings.Contains(report, tc.want) {
+			t.Errorf("%s: %s", name, report)
+		}
+	}
+}
+
+func TestRepositoryHasWhatTheRunExpectsOfTheServer(t *testing.T) {
+	commit := enterRepository(t)
+	filetest.Shell(t, ".", "git update-ref refs/remotes/origin/feature/x HEAD")
+	const url, ssh = "https://example.com/team/app", "ssh://me@example.com:22/Team/App"
+	for script, want := range map[string]gitdir.Redirect{
+		"git clone " + url:                                  {Spellings: []string{url}, IsDefault: true},
+		"git clone -b main " + ssh:                          {Spellings: []string{ssh}, IsDefault: true, Pushed: []string{"main"}},
+		"git clone " + url + "; git reset origin/feature/x": {Spellings: []string{url}, IsDefault: true, Pushed: []string{"feature/x"}},
+		"git clone https://a:$(cat t)@example.com/team/app": {Spellings: []string{"https://a:$(cat t)@example.com/team/app"}, IsDefault: true},
+		"git fetch " + url + ".git main " + commit:          {Spellings: []string{url + ".git"}},
+		"git clone " + url + "-config; git clone " + url:    {Spellings: []string{url}, IsDefault: true},
+	} {
+		source := fromText(pipelineOfTasks(scripted("ci", "", script)))
+		source.Root = "."
+		p, err := buildFrom(t, source, Arguments{})
+		require.NoError(t, err)
+		require.Equal(t, *p.Uploads[0].Redirect, want)
 	}
 }
 
@@ -111,10 +162,9 @@ func TestWorkingTreeDecisions(t *testing.T) {
 			files: pipelineOfTasks(strings.Replace(with(`{name: subdirectory, value: b}`), "workspace: ws", "workspace: ws, subPath: a", 1), makeTask),
 			want:  "(-w ws=.,into=a/b,git=true)",
 		},
-		"Konflux": {files: pipelineOfTasks(remoteClone("bundles", bundle), makeTask), want: "(-w ws=.,into=source,git=true)"},
-		"OCI artifact": {
-			files: pipelineOfTasks(remoteClone("bundles", strings.ReplaceAll(bundle, "git-clone", "git-clone-oci-ta")), makeTask),
-			want:  `error: task "fetch" passes the source to other tasks as an OCI artifact, not in a workspace, so this pipeline cannot take an upload;`,
+		"Konflux": {
+			files: pipelineOfTasks(remoteClone("bundles", bundle), makeTask), args: Arguments{CloneTasks: []string{"fetch"}},
+			want: "(-w ws=.,into=source,git=true)",
 		},
 		"unknown directory": {
 			files: pipelineOfTasks(with(`{name: subdirectory, value: $(context.taskRun.name)}`), makeTask),
@@ -141,35 +191,46 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		"--only the clone": {
 			files: pipelineOfTasks(catalog, makeTask), args: Arguments{Only: []string{"fetch"}}, want: "error: --only fetch: your files replace that task",
 		},
-		"--skip a clone that does more": {
-			files: pipelineOfTasks(scripted("fetch", "", `git clone $(params.url) . && make`), makeTask), args: Arguments{Skip: []string{"fetch"}},
-			want: replaced,
-		},
-		"only a clone": {files: pipelineOfTasks(catalog), want: "error: the run only clones"},
+		"only a clone": {files: pipelineOfTasks(catalog), want: "error: nothing runs after the clone"},
 		"when skips all but the clone": {
 			files: pipelineOfTasks(catalog, scripted("test", `when: [{input: a, operator: in, values: [b]}], `, `make`)),
-			want:  "error: the run only clones, so nothing would test your files; check whether when expressions skip the other tasks",
+			want:  "error: nothing runs after the clone that your files replace; check whether when expressions skip the other tasks",
 		},
 		"cleanup": {
 			files: pipelineOfTasks(scripted("init", "", `D=$(workspaces.ws.path); rm -rf "${D:?}"/*`), after("init"), makeTask),
-			want:  `task "fetch", task "init"`,
+			want:  `error: task "init" uses the workspace "ws" before task "fetch", and would find the upload there; pass --skip init`,
 		},
-		"cleanup that does more": {
-			files: pipelineOfTasks(scripted("init", "", `rm -rf *; make`), after("init"), makeTask),
-			want:  replaced,
+		"--only keeps the clone": {
+			files: pipelineOfTasks(scripted("fetch", "", "git clone $(params.url) ."), scripted("deploy", "runAfter: [fetch], ", "up $(params.url)"),
+				scripted("test", "runAfter: [deploy], ", "make")),
+			args: Arguments{Only: []string{"test"}}, want: ", keeping fetch for the source\n",
 		},
-		"remote task before the clone": {
-			files: pipelineOfTasks(`{name: init, taskRef: {name: prepare}, workspaces: [{name: ws}]}`, after("init"), makeTask),
-			want:  replaced,
+		"--skip of the clone": {
+			files: pipelineOfTasks(scripted("fetch", "", "git clone $(params.url) ."), makeTask), args: Arguments{Skip: []string{"fetch"}},
+			want: "on your files (-w ws=.,git=true)",
+		},
+		"--clone-task for a clone into an unknown directory": {
+			files: pipelineOfTasks(scripted("fetch", "", "git clone $(params.url) app"),
+				strings.Replace(scripted("test", "runAfter: [fetch], ", "make"), ".path)", ".path)/app", 1)),
+			args: Arguments{CloneTasks: []string{"fetch"}}, want: `error: a task uses app in workspace "ws", which your files lack; pass -w ws=.,into=app`,
+		},
+		"a branch in the group": {
+			files: object("Pipeline", "p", `, annotations: {millrace.dev/concurrency-group: $(params.branch)}},
+				spec: {params: [{name: branch, default: main}], workspaces: [{name: ws}], tasks: [`+noClone+`]`),
+			want: "Supplied -p branch=local-",
+		},
+		"--allow-clone": {
+			files: pipelineOfTasks(scripted("ci", "", "git clone https://example.com/bats /tmp/bats")), args: Arguments{AllowClone: true},
+			want: "on your files (-w ws=.,git=true)",
 		},
 		"second repository": {files: pipelineOfTasks(catalog, other("charts", "https://example.com/team/charts", "c"), makeTask), want: replaced},
 		"second repository on top": {
 			files: pipelineOfTasks(catalog, other("charts", "https://example.com/team/charts", "."), makeTask),
-			want:  `task "charts" may put a commit in "." of workspace "ws"`,
+			want:  `error: task "charts" would replace your files in workspace "ws"`,
 		},
 		"only another repository": {
 			files: pipelineOfTasks(other("fetch", "https://user:token@example.com/team/lib", "."), makeTask),
-			want:  `error: task "fetch" clones https://example.com/team/lib, which is not a remote of this repository; pass --clone-task fetch`,
+			want:  `error: task "fetch" clones https://example.com/team/lib, which is not a remote of this repository; add it with git remote add`,
 		},
 		"named": {
 			files: pipelineOfTasks(other("fetch", "https://example.com/team/lib", "."), makeTask), args: Arguments{CloneTasks: []string{"fetch"}},
@@ -177,35 +238,15 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		},
 		"misspelt": {
 			files: pipelineOfTasks(catalog, makeTask), args: Arguments{CloneTasks: []string{"fetc"}},
-			want: "error: --clone-task fetc: no such task or step runs; use auto, none, fetch, test",
+			want: "error: --clone-task fetc: no such task or step of your files runs; use auto, none, fetch, test",
 		},
 		"two unknown repositories": {
 			files: pipelineOfTasks(catalog, other("lib", "$(params.url)-lib", "lib"), makeTask),
-			want:  `error: cannot tell which of task "fetch", task "lib" clones`,
+			want:  replaced,
 		},
 		"two directories": {
 			files: pipelineOfTasks(catalog, other("again", "$(params.url)", "b"), makeTask),
 			want:  `error: the repository is cloned into both . and b of workspace "ws"`,
-		},
-		"clone and test in one step": {
-			files: pipelineOfTasks(scripted("ci", "", `git clone $(params.url) . && make`)),
-			want:  `error: step "ci/s0" clones the repository and also does other work`,
-		},
-		"remote task that clones and tests": {
-			files: pipelineOfTasks(strings.Replace(catalog, "git-clone", "git-clone-and-test", 1), makeTask),
-			want:  `error: task "fetch" clones the repository and also`,
-		},
-		"unrecognized clone among steps": {
-			files: pipelineOfTasks(scripted("clone", fromParam+", ", `./get $(params.url)`, `make test`)),
-			want:  `error: task "clone" clones the repository and also`,
-		},
-		"clone outside the workspace": {
-			files: pipelineOfTasks(catalog, makeTask, scripted("ci", "", `git clone $(params.url) /tmp/a`, `make -C /tmp/a`)),
-			want:  `error: step "ci/s0" does not seem to clone into a workspace`,
-		},
-		"clone of the reported URL": {
-			files: pipelineOfTasks(catalog, scripted("ci", "", `git clone $(tasks.fetch.results.url) /tmp/a`, `make -C /tmp/a`)),
-			want:  `error: step "ci/s0" does not seem to clone into a workspace`,
 		},
 		"tool": {
 			files: pipelineOfTasks(catalog, scripted("ci", "runAfter: [fetch], ", `git clone https://example.com/bats /tmp/bats; make`)),
@@ -214,10 +255,6 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		"reset": {
 			files: pipelineOfTasks(catalog, scripted("ci", "runAfter: [fetch], ", `git reset --hard; make`)),
 			want:  replaced,
-		},
-		"push": {
-			files: pipelineOfTasks(catalog, makeTask, scripted("tag", "runAfter: [test], ", `git checkout main; git push`)),
-			want:  `task "tag" runs git push, which may`,
 		},
 		"matrix": {
 			files: pipelineOfTasks(strings.Replace(catalog, "taskRef", "matrix: {params: [{name: revision, value: [a, b]}]}, taskRef", 1), makeTask),
@@ -230,7 +267,7 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		},
 		"remote Pipeline": {
 			files: withSpec("PipelineRun", "r", `pipelineRef: {name: p}`),
-			want:  `error: PipelineRun "r" runs Pipeline "p", which is not in your files`,
+			want:  "on your files, which its clones get",
 		},
 		"forgotten binding": {files: pipelineOfTasks(catalog, `{name: test, runAfter: [fetch], taskRef: {name: make}}`), want: "no task gets your files"},
 		"no clone":          {files: pipelineOfTasks(noClone), want: "on your files (-w ws=.,git=true)"},
@@ -241,14 +278,6 @@ func TestWorkingTreeDecisions(t *testing.T) {
 		"new PVC": {
 			files: withSpec("TaskRun", "r", `workspaces: [{name: shared, volumeClaimTemplate: {}}], taskSpec: {workspaces: [{name: shared}], `+echo+`}`),
 			want:  "(-w shared=.,git=true)",
-		},
-		"unknown fetch": {
-			files: pipelineOfTasks(`{name: s2i, taskRef: {name: s2i}, params: [{name: GIT_URL, value: "https://example.com/team/app"}]}`),
-			want:  `error: task "s2i" gets the repository's URL, so it may fetch the source itself`,
-		},
-		"remote build": {
-			files: pipelineOfTasks(`{name: oc, taskRef: {name: oc}, params: [{name: SCRIPT, value: "oc new-build git@example.com:Team/app.git"}]}`),
-			want:  "no task gets your files",
 		},
 		"existing PVC": {
 			files: withSpec("TaskRun", "r", `workspaces: [{name: data, persistentVolumeClaim: {claimName: c}}],
@@ -325,7 +354,7 @@ func TestWorkingTreeReplacesOneStepOfATask(t *testing.T) {
 		env: [{name: U, value: $(params.url)}, {name: P, value: $(params.output-path)}, {name: S, value: $(params.ssh-directory-path)}],
 		script: 'prepare; /ko-app/git-init -url="$U" -path="$P"'`)
 	for _, files := range []string{task, task + action} {
-		report, run := substitute(t, files, Arguments{})
+		report, run := substitute(t, files, Arguments{CloneTasks: []string{"get"}})
 		require.Equal(t, report, `Running Task "ci" from stdin on your files (-w src=.,into=app,git=true), leaving out step "get"`+
 			"\nSupplied --result get.commit="+commit)
 		if !strings.Contains(run, "args:\n      - "+commit) || strings.Contains(run, "ssh") || strings.Contains(run, "url") {
@@ -335,7 +364,7 @@ func TestWorkingTreeReplacesOneStepOfATask(t *testing.T) {
 	pipeline := withSpec("Pipeline", "p", `params: [{name: url}], workspaces: [{name: src}, {name: ssh}], tasks: [
 		{name: ci, taskRef: {name: ci}, `+fromParam+`, workspaces: [{name: src}, {name: ssh}]},
 		{name: tag, taskRef: {name: tag}, params: [{name: a, value: $(tasks.ci.results.commit)}]}]`)
-	report, run := substitute(t, task+pipeline, Arguments{Results: []string{"get.commit=mine"}})
+	report, run := substitute(t, task+pipeline, Arguments{CloneTasks: []string{"ci/get"}, Results: []string{"get.commit=mine"}})
 	require.Contains(t, report, `leaving out step "ci/get"`+"\nSupplied --result ci.commit="+commit)
 	require.Contains(t, run, "args:\n          - mine\n", "runAfter:\n      - ci\n")
 }
@@ -346,7 +375,7 @@ func TestWorkingTreeDropsTheVolumesOfAReplacedStep(t *testing.T) {
 		volumes: [{name: key, secret: {secretName: $(params.secret)}}, {name: kept, emptyDir: {}}], steps: [
 		{image: alpine/git, args: [clone, "https://example.com/team/app", /workspace/src],
 		  volumeMounts: [{name: key, mountPath: /k}, {name: kept, mountPath: /t}]},
-		{image: i, script: make, volumeMounts: [{name: kept, mountPath: /t}]}]`), Arguments{})
+		{image: i, script: make, volumeMounts: [{name: kept, mountPath: /t}]}]`), Arguments{CloneTasks: []string{"unnamed-0"}})
 	if !strings.HasSuffix(report, `leaving out step "unnamed-0"`) || strings.Contains(run, "secret") ||
 		!strings.Contains(run, "emptyDir: {}\n      name: kept") {
 		t.Errorf("%s\n%s", report, run)
@@ -363,4 +392,14 @@ func TestWorkingTreeIsNotConfusedWithAFileNamedLikeTheFlag(t *testing.T) {
 	p, err := buildFrom(t, source, Arguments{})
 	require.NoError(t, err)
 	require.Equal(t, []any{p.Uploads[0].Dir, p.Uploads[0].Tree.Files}, []any{".", 1})
+}
+
+func TestCloneNeedsNoLogin(t *testing.T) {
+	enterRepository(t)
+	_, run := substitute(t, object("PipelineRun", "r", `, annotations: {pipelinesascode.tekton.dev/on-event: push}}, spec: {
+		workspaces: [{name: auth, secret: {secretName: "{{ git_auth_secret }}"}}],
+		pipelineSpec: {workspaces: [{name: ws}, {name: auth}, {name: key}],
+		tasks: [{name: fetch, taskRef: {name: get}, params: [{name: url, value: "{{ repo_url }}"}],
+		workspaces: [{name: output, workspace: ws}, {name: login, workspace: auth}, {name: ssh-directory, workspace: key}]}]}`), Arguments{})
+	require.Equal(t, strings.Count(run, "path: .git-credentials"), 2)
 }

@@ -70,7 +70,8 @@ func uploadWarning(source *crds.PipelineRun) string {
 		return ""
 	}
 	changed := ""
-	if uploaded[0].PersistentVolumeClaim != nil { // only a PVC is shared; with a registry, each task gets its own copy of the files
+	// Only a PVC is shared; with a registry, each task gets its own copy of the files. No task can write to the repository.
+	if uploaded[0].PersistentVolumeClaim != nil && uploaded[0].Name != crds.WorkspaceRepository {
 		changed = ", which earlier tasks may have changed"
 		if !source.IsDone() {
 			changed = ", and both runs write to it until " + source.Name + " completes"

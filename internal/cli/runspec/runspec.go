@@ -62,6 +62,17 @@ func Binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
 	return nil
 }
 
+// Bind adds a workspace binding to a run, in place of any with the same name.
+func Bind(run metav1.Object, b crds.WorkspaceBinding) {
+	bindings := append(slices.DeleteFunc(slices.Clone(Bindings(run)), func(old crds.WorkspaceBinding) bool { return old.Name == b.Name }), b)
+	switch run := run.(type) {
+	case *crds.PipelineRun:
+		run.Spec.Workspaces = bindings
+	case *crds.TaskRun:
+		run.Spec.Workspaces = bindings
+	}
+}
+
 // Workspaces returns the names of the workspaces that a run binds.
 func Workspaces(run metav1.Object) []string {
 	return collect.Map(Bindings(run), func(b crds.WorkspaceBinding) string { return b.Name })

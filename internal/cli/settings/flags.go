@@ -37,14 +37,16 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 		"leave out a pipeline task or a matrix combination; the others keep their order, and what only this task uses is not required; repeatable")
 	flags.StringArrayVar(&f.Only, "only", nil,
 		"run this pipeline task or matrix combination, such as 'test[python=3.13]', and leave out the others, including finally; repeatable")
-	flags.BoolVar(&f.OnlyFailed, "failed", false, "run only the tasks that failed in your last run, and those that they need, on your current files")
+	flags.BoolVar(&f.OnlyFailed, "failed", false,
+		"run only the tasks that failed in your last run, those that they need, and the finally tasks, on your current files")
 	flags.BoolVar(&f.Detach, "detach", false, "upload the files, start the run, print its name and exit")
 	flags.StringArrayVar(&f.CloneTasks, "clone-task", nil,
-		"the TASK or TASK/STEP that your working tree replaces; auto guesses it, and none runs the files as written; repeatable (default: auto without -f)")
+		"leave out this TASK or TASK/STEP, and upload your files in its place; auto lets the run clone your files, and none lets it clone from the server; "+
+			"repeatable (default: auto without -f)")
 	flags.BoolVar(&f.AllowClone, "allow-clone", false,
-		"let a task replace the uploaded files with a commit, without an error or an advance warning")
+		"upload your files to a workspace although a task may clone, and let that task reach the server")
 	flags.BoolVar(&f.AllowUntested, "allow-untested", false,
-		"only warn if the run succeeds although its tasks were skipped, a step has replaced your changes, or a task has used another copy of your definition")
+		"only warn if the run succeeds although no step got your files, or a task has used another copy of your definition or ConfigMap")
 	flags.StringArrayVar(&f.Results, "result", nil,
 		"supply a result of a task that is left out as TASK.NAME=VALUE, with arrays and objects as for -p; "+
 			"TASK.status and TASK.reason supply those variables; repeatable")

@@ -3,6 +3,8 @@ package upload
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -36,13 +38,15 @@ type claimUser struct {
 		Status     string                  `json:"status"`
 	} `json:"spec"`
 	Status struct {
-		Conditions     crds.Conditions `json:"conditions"`
-		CompletionTime *metav1.Time    `json:"completionTime"`
+		Conditions     crds.Conditions   `json:"conditions"`
+		CompletionTime *metav1.Time      `json:"completionTime"`
+		Annotations    map[string]string `json:"annotations"`
 	} `json:"status"`
 }
 
 func (u *claimUser) uses(claim string) bool {
-	return slices.ContainsFunc(u.Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == claim }) ||
+	return slices.Contains(slices.Collect(maps.Values(u.Status.Annotations)), claim) || // see crds.StatusClaimOf
+		slices.ContainsFunc(u.Spec.Params, func(p crds.Param) bool { return p.Value.StringVal == claim }) ||
 		slices.ContainsFunc(u.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
 			return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim
 		})
@@ -122,7 +126,7 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, is
 	unfinished := func(run *claimUser) bool { return run.Status.CompletionTime == nil }
 	for _, claim := range claims {
 		owner := ownerOf(claim, runs)
-		users := slices.DeleteFunc(slices.Clone(runs), func(run *claimUser) bool { return !run.uses(claim.Name) })
+		users := slices.DeleteFunc(slices.Clone(runs), func(run *claimUser) bool { return !run.uses(claim.Name) && !metav1.IsControlledBy(claim, run) })
 		if owner == nil || unfinished(owner) || len(users) == 0 || slices.ContainsFunc(users, unfinished) {
 			continue
 		}
@@ -132,7 +136,7 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, is
 		outcome, _ := last.Status.Conditions.Get(crds.ConditionSucceeded)
 		key := recordOf(claim).uploader()
 		replaceable := key != "" && isOwn(key) || key == "" && now.Sub(last.Status.CompletionTime.Time) >= unattributedLifetime
-		group := owner.GenerateName + key
+		group := fmt.Sprint(owner.GenerateName, key, strings.Contains(last.Spec.Status, "Cancelled")) // cancelled runs must not displace a failed one
 		switch cleanup, kept := owner.Annotations[crds.AnnotationAutoCleanupPVC], failures[group]; {
 		case !replaceable && cleanup != "true":
 		case crds.UploadReplaced(owner, claim): // a later run took the PVC over, but did not start with it

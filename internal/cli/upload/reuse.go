@@ -3,14 +3,11 @@ package upload
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -24,8 +21,8 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/helperpod"
+	"millrace/internal/cli/identity"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/cli/worktree"
 	"millrace/internal/files/uploads"
 )
 
@@ -86,22 +83,8 @@ func digest(values ...any) string {
 	return fmt.Sprintf("%.16x", sha256.Sum256(text))
 }
 
-// sourceKey identifies the user, the machine, the directory and the workspace of an upload, without revealing them. It returns "" if the user has
-// no cache directory. Names alone would not do: two people can have the same user name, host name and path, for example in a container.
-func sourceKey(s *source) string {
-	if worktree.CacheDir() == os.TempDir() {
-		return ""
-	}
-	file := filepath.Join(worktree.CacheDir(), "upload-key")
-	secret, err := os.ReadFile(file)
-	if err != nil || len(secret) == 0 {
-		if secret = []byte(rand.Text()); os.WriteFile(file, secret, 0o600) != nil {
-			return ""
-		}
-	}
-	host, _ := os.Hostname() // the secret is enough, unless it was copied with an image
-	return digest(secret, host, os.Getuid(), s.Root, s.Workspace, s.Into)
-}
+// sourceKey identifies the user, the machine, the directory and the workspace of an upload.
+func sourceKey(s *source) string { return identity.Key(s.Root, s.Workspace, s.Into) }
 
 // reuseClaims chooses the PVCs that an upload starts from, and takes one over if it can.
 func (v *Volumes) reuseClaims(ctx context.Context, run metav1.Object, source *source, found *inventory) error {
@@ -229,7 +212,7 @@ func (v *Volumes) rebind(ctx context.Context, run metav1.Object, source *source,
 // helper cannot, and neither can one that finds files in the new volume.
 func (v *Volumes) recordBlank(ctx context.Context, c cluster.Container, source *source) bool {
 	described := &cluster.LimitedBuffer{}
-	if source.claim == nil || source.Key == "" || v.Call(ctx, c, nil, described, "blank", helperpod.WorkspacePath(source.Workspace)) != nil ||
+	if source.claim == nil || v.Call(ctx, c, nil, described, "blank", helperpod.WorkspacePath(source.Workspace)) != nil ||
 		json.Unmarshal([]byte(described.String()), &source.Blank) != nil {
 		return false
 	}

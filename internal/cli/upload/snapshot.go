@@ -10,7 +10,6 @@ import (
 
 	"millrace/internal/cli/sleep"
 	"millrace/internal/cli/worktree"
-	"millrace/internal/files/edits"
 	"millrace/internal/files/uploads"
 )
 
@@ -39,7 +38,6 @@ type snapshot struct {
 	spool *os.File
 	clone *worktree.Clone // nil without git=true
 	tree  *uploads.Tree
-	edits []edits.File
 	grown []string
 	err   error
 
@@ -100,7 +98,7 @@ func (s *snapshot) take(ctx context.Context) error {
 func (s *snapshot) read(ctx context.Context, w io.Writer, allowGrowth bool) (err error) {
 	s.closeClone()
 	list := func() (*uploads.Tree, error) {
-		tree, _, err := worktree.Scan(s.source.Dir, s.source.Credentials)
+		tree, err := s.source.List()
 		if err == nil && s.clone != nil {
 			tree = s.clone.Filter(tree)
 		}
@@ -114,9 +112,6 @@ func (s *snapshot) read(ctx context.Context, w io.Writer, allowGrowth bool) (err
 			s.tree, s.warnings = s.clone.Filter(s.tree), s.clone.Warnings
 			err = s.clone.Complete(s.tree)
 		}
-	}
-	if err == nil { // the second listing below shows whether a file has changed since
-		s.edits = s.source.Edits(ctx, s.tree, s.clone)
 	}
 	if err == nil && s.hashOnly {
 		s.grown, err = s.tree.HashSnapshot(ctx, list, allowGrowth)

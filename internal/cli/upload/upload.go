@@ -24,12 +24,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/redirect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/helperpod"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/worktree"
-	"millrace/internal/files/edits"
 	"millrace/internal/files/uploads"
 )
 
@@ -54,20 +54,15 @@ type source struct {
 	sent     *uploads.Tree // the files that were uploaded, with their hashes
 }
 
-// Sent returns the files that Upload has sent, and those of them that the run's steps are to check.
-func (u Uploader) Sent() (worktree.Manifest, edits.List) {
-	sent, checked := worktree.Manifest{}, edits.List{}
+// Sent returns the files that Upload has sent from each directory.
+func (u Uploader) Sent() worktree.Manifest {
+	sent := worktree.Manifest{}
 	for _, s := range u.Volumes.sources {
-		if s.sent == nil {
-			continue
+		if s.sent != nil && s.Redirect == nil {
+			sent[s.Root] = s.sent
 		}
-		volume := s.Workspace
-		if s.claim != nil {
-			volume = edits.ClaimPrefix + s.claim.Name
-		}
-		sent[s.Root], checked[volume] = s.sent, s.snapshot.edits
 	}
-	return sent, checked
+	return sent
 }
 
 func seedWorkspace(workspace string) string { return workspace + "-millrace-seed" }
@@ -164,6 +159,11 @@ func (u Uploader) uploadOnce(ctx context.Context, run metav1.Object, registry cr
 
 // upload sends one directory to the helper in c, and reports the result.
 func (u Uploader) upload(ctx context.Context, c cluster.Container, run metav1.Object, source *source) (err error) {
+	if source.Redirect != nil { // an older controller would let the run's git reach the server
+		if err := u.Call(ctx, c, nil, nil, redirect.Host); err != nil {
+			return fmt.Errorf("the controller cannot redirect a clone; upgrade it, or name the clone with --clone-task: %w", err)
+		}
+	}
 	if source.taken != nil {
 		// The check is this late because the API server delays a list that closely follows another by up to 100 ms.
 		if err := u.Volumes.confirmTakeover(ctx, run, source.claim.Name); err != nil {
@@ -192,7 +192,11 @@ func (u Uploader) upload(ctx context.Context, c cluster.Container, run metav1.Ob
 		u.Printf("millrace: warning: %s keeps growing, so only its start is uploaded; add it to .gitignore if no task needs it\n", file)
 	}
 	u.Warn(source.snapshot.warnings...)
-	u.Printf("Uploaded %s from %s to workspace %s%s\n", terminal.FileCount(source.sent.Files, source.sent.Bytes), source.Dir, source.Workspace, details)
+	if source.Redirect != nil {
+		u.Printf("Uploaded commit %.7s with its history (%s)%s\n", source.Commit.ID, terminal.ByteSize(source.sent.Bytes), details)
+	} else {
+		u.Printf("Uploaded %s from %s to workspace %s%s\n", terminal.FileCount(source.sent.Files, source.sent.Bytes), source.Dir, source.Workspace, details)
+	}
 	if len(lost) > 0 && source.claim == nil {
 		u.Printf("millrace: warning: --cache has no effect on workspace %s, because its files pass through a registry\n", source.Workspace)
 	} else if len(lost) > 0 {
@@ -241,6 +245,9 @@ func (u Uploader) sendChanges(ctx context.Context, c cluster.Container, source *
 		}
 		synced, err := u.sync(ctx, c, source, &sent)
 		if _, changed := errors.AsType[*uploads.ChangedError](err); !changed || attempt == syncAttempts {
+			if source.Redirect != nil { // its files are packs
+				return nil, ": " + terminal.ByteSize(sent.Load()) + " sent", err
+			}
 			return synced.Lost, fmt.Sprintf(": %d changed, %s sent", synced.Files, terminal.ByteSize(sent.Load())), err
 		}
 		snapshot.close()

@@ -76,7 +76,10 @@ func newClaimName(run metav1.Object) string { return run.GetGenerateName() + ran
 func (v *Volumes) Bind(ctx context.Context, run metav1.Object, registry crds.RegistryWorkspaces) error {
 	for _, b := range runspec.Bindings(run) {
 		template := b.VolumeClaimTemplate
-		if template == nil || !v.plan.Transfers(b.Name) || registry.Find(b.Name) != nil || runspec.IsRerun(run) {
+		if template == nil || registry.Find(b.Name) != nil || runspec.IsRerun(run) {
+			continue
+		} else if !v.plan.Transfers(b.Name) {
+			v.markCloneTarget(run, b.Name)
 			continue
 		}
 		claim := &corev1.PersistentVolumeClaim{
@@ -98,6 +101,21 @@ func (v *Volumes) Bind(ctx context.Context, run metav1.Object, registry crds.Reg
 		return nil
 	}
 	return v.patchBindings(ctx, run)
+}
+
+// markCloneTarget lets a later upload delete the PVC that the controller creates for a workspace, if the run may clone into it.
+// Otherwise each run from --watch would leave a checkout behind.
+func (v *Volumes) markCloneTarget(run metav1.Object, workspace string) {
+	if !v.plan.Redirects() || run.GetAnnotations()[crds.AnnotationAutoCleanupPVC] != "" {
+		return
+	}
+	b := runspec.Binding(run, workspace)
+	template := b.VolumeClaimTemplate.DeepCopy()
+	if text, err := json.Marshal(record{Pending: sourceKey(&v.sources[len(v.sources)-1])}); err == nil {
+		template.Labels = labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: released})
+		template.Annotations = labels.Merge(template.Annotations, labels.Set{crds.AnnotationUploadRecord: string(text)})
+	}
+	b.VolumeClaimTemplate = template
 }
 
 // setClaim binds a workspace, and those that share its directory, to a PVC.

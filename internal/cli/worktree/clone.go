@@ -19,11 +19,15 @@ import (
 
 // This file implements git=true, with which the steps get a clean checkout of a commit of the user's files.
 
-func commitChanges(root string, hideBranch bool) (*gitdir.Commit, error) {
+func commitChanges(root string, withCredentials, hideBranch bool) (*gitdir.Commit, error) {
 	if CacheDir() == os.TempDir() { // other users could read or replace the files there
 		return nil, errors.New("git=true needs a cache directory; set HOME or XDG_CACHE_HOME to a writable directory")
 	}
 	options := gitdir.Options{Cache: filepath.Join(CacheDir(), "git"), Exclude: BackupName, HideBranch: hideBranch}
+	options.Withhold = func(file string) bool {
+		info, err := os.Lstat(file)
+		return !withCredentials && err == nil && looksLikeCredential(file, strings.TrimPrefix(file, root+"/"), fs.FileInfoToDirEntry(info), false)
+	}
 	commit, err := gitdir.CommitChanges(context.Background(), root, options)
 	if err != nil {
 		return nil, fmt.Errorf("prepare .git: %w; to upload without it, use git=false", err)
@@ -42,6 +46,15 @@ func (s Source) Checkout(ctx context.Context) git.Checkout {
 	return checkout
 }
 
+// List returns the files that the upload takes from the directory.
+func (s Source) List() (*uploads.Tree, error) {
+	if s.Redirect != nil {
+		return uploads.Scan(s.Dir, func(string, fs.DirEntry) (bool, error) { return true, nil })
+	}
+	tree, _, err := Scan(s.Dir, s.Credentials)
+	return tree, err
+}
+
 // A Clone turns listings of a source into listings of a clean checkout.
 type Clone struct {
 	*gitdir.Clone
@@ -49,8 +62,12 @@ type Clone struct {
 	dirs map[string]bool // the directories that hold files of the work tree
 }
 
-// Clone prepares the checkout of s.Commit. listed is a current listing of s. The caller must call Close.
+// Clone prepares the checkout of s.Commit, or what s.Redirect asks for. listed is a current listing of s. The caller must call Close.
 func (s Source) Clone(ctx context.Context, listed *uploads.Tree) (*Clone, error) {
+	if s.Redirect != nil {
+		served, err := s.Commit.Serve(ctx, *s.Redirect)
+		return &Clone{Clone: served, dirs: map[string]bool{".": true}}, err
+	}
 	committed, unchanged := byName(s.Tree.Entries), map[string]uploads.Entry{}
 	for _, e := range listed.Entries {
 		if !e.Mode.IsDir() && e == committed[e.Name] && !e.ChangedAfter(s.listedAt) {
@@ -132,12 +149,4 @@ func (c *Clone) Complete(tree *uploads.Tree) error {
 // isUsersFile reports whether e is a file or a symlink outside any generated .git.
 func isUsersFile(e *uploads.Entry) bool {
 	return !e.Mode.IsDir() && !strings.Contains("/"+e.Name, "/.git/")
-}
-
-// locate returns the path of the version of a file that is uploaded. c may be nil.
-func (c *Clone) locate(root, name string) string {
-	if c != nil && c.Local[name] == 0 {
-		root = c.Dir
-	}
-	return filepath.Join(root, name)
 }

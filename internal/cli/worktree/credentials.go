@@ -33,7 +33,7 @@ var (
 	keyExtension = regexp.MustCompile(`^\.?[^.]*$|\.(pem|key|p8|asc|json|ya?ml)$`)
 )
 
-// looksLikeCredential reports whether an ignored file may hold a login or a private key. file is its absolute path, and name its path in
+// looksLikeCredential reports whether an untracked file may hold a login or a private key. file is its absolute path, and name its path in
 // the upload. hasOwnRule means that the file may be ignored for its own sake, and not only because its directory is.
 func looksLikeCredential(file, name string, entry fs.DirEntry, hasOwnRule bool) bool {
 	name = strings.ToLower(name)

@@ -15,8 +15,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/utf8text"
 	"millrace/internal/cli/git"
-	"millrace/internal/files/edits"
 )
+
+const maxManifestBytes = 8 << 20 // a larger file is read only if it has changed
 
 var (
 	// manifestStart recognizes a manifest by its first key, because kubectl apply -f accepts any file name.
@@ -29,15 +30,18 @@ var (
 // With all, it also returns the text of the other manifests. It leaves out the files that never mention Tekton, a ConfigMap or a Secret.
 func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 	names := s.changedManifests(ctx)
-	changed, manifests := min(len(names), MaxEdits), map[string][]string{}
+	changed, manifests := len(names), map[string][]string{}
 	for _, e := range s.Tree.Entries {
-		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= edits.SumBytes && !slices.Contains(names[:changed], e.Name) {
+		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= maxManifestBytes && !slices.Contains(names[:changed], e.Name) {
 			names = append(names, e.Name)
 		}
 	}
+	inGit := git.In(s.Root).Line(ctx, "rev-parse", "--git-dir") != ""
 	for i, name := range names {
 		versions := []string{s.text(name, math.MaxInt64)}
-		if i < changed {
+		if i < changed && !inGit {
+			versions = append(versions, "")
+		} else if i < changed {
 			parents, _ := git.In(s.Root).Run(ctx, append(unpushedLog("--format=%P"), ":(literal)"+name)...)
 			for _, revision := range append([]string{"HEAD"}, strings.Fields(parents)...) {
 				text, _ := git.In(s.Root).Run(ctx, "cat-file", "blob", revision+":./"+name)
@@ -61,8 +65,8 @@ func (s Source) changedManifests(ctx context.Context) (names []string) {
 			isLinked[target] = true
 		}
 	}
-	for _, c := range s.Changed(ctx, s.Tree) {
-		name, file := c.Name, filepath.Join(s.Root, c.Name)
+	for _, name := range s.Changed(ctx) {
+		file := filepath.Join(s.Root, name)
 		if IsManifest(name) || isLinked[file] || !backupName.MatchString(name) && manifestStart.MatchString(s.text(name, startBytes)) {
 			names = append(names, name)
 		}

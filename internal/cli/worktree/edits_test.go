@@ -1,12 +1,9 @@
 package worktree
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"millrace/internal/base/collect"
-	"millrace/internal/files/edits"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
@@ -14,17 +11,15 @@ import (
 func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 	const commit = "git add -A 2>&1; git -c user.name=n -c user.email=e commit -qm m; "
 	for _, c := range []struct{ dir, script, want string }{
-		{".", "touch -d 2001-01-01 src/a .gitignore", ". src/a"},
-		{".", "w ci.yaml new; touch -d 2001-01-01 b", ". b"},
-		{".", "git update-ref -d refs/remotes/origin/main; touch -d 2001-01-01 b", ". b"},
+		{".", "git update-ref -d refs/remotes/origin/main", ""},
 		{".", "git update-ref -d refs/remotes/origin/main; w b new; " + commit + "w src/a new; " + commit, "src/a"},
-		{".", "w src/a new; w added x; rm b", "src/a b added"},
+		{".", "w src/a new; w added x; rm b", "added b src/a"},
 		{".", "w src/a new; " + commit + "w notes x", "notes src/a"},
 		{".", "rm b; " + commit, "b"},
 		{".", "git update-index --assume-unchanged b src/a; w b new", "b"},
 		{"./src", "git update-index --skip-worktree b src/a; w b new; w src/a new", "a"},
-		{".", "git update-index --assume-unchanged b; rm b; w src/a new", "src/a b"},
-		{".", "git update-index --skip-worktree b; rm b; w src/a new", "src/a b"},
+		{".", "git update-index --assume-unchanged b; rm b; w src/a new", "b src/a"},
+		{".", "git update-index --skip-worktree b; rm b; w src/a new", "b src/a"},
 		{".", "git sparse-checkout set doc; w b new", "b"},
 		{".", "w lib/x new", "lib/x"},
 		{"./src", "w src/a new; w b new", "a"},
@@ -34,8 +29,7 @@ func TestEditsAreTheFilesThatOnlyThisCheckoutHas(t *testing.T) {
 		shell(t, ".", "cd lib; git init -q; "+commit+"cd ..; git init -q; "+commit+"git update-ref refs/remotes/origin/main HEAD; "+c.script)
 		s, err := ParseSource("w", c.dir)
 		must(t, err)
-		s.Definitions = []string{filepath.Join(s.Root, "ci.yaml")}
-		require.Equal(t, strings.Join(collect.Map(s.Edits(t.Context(), s.Tree, nil), func(f edits.File) string { return f.Path }), " "), c.want)
+		require.Equal(t, strings.Join(s.Changed(t.Context()), " "), c.want)
 	}
 }
 
@@ -53,6 +47,7 @@ func TestUnpushedChangesThatAreNotCheckedOutAreNamed(t *testing.T) {
 		shell(t, ".", "cd lib; git init -q; "+commit+"cd ..; git init -q; "+commit+"git update-ref refs/remotes/origin/main HEAD; "+script)
 		s, err := ParseSource("w", ".")
 		must(t, err)
-		require.Equal(t, strings.Join(s.NotCheckedOut(t.Context()), " "), want)
+		absent, _ := s.LeftOut(t.Context())
+		require.Equal(t, strings.Join(absent, " "), want)
 	}
 }

@@ -16,15 +16,14 @@ import (
 // because only git applies all the rules: parent directories' .gitignore files, global excludes, and the exception for tracked files.
 //
 // Rules from outside dir do not apply if dir is in no repository or is itself ignored, because they would exclude a build's output.
-// Scan then skips the files that look like credentials, unless withCredentials is set, and warns about the rest.
+// Scan warns about the files that they would exclude. It skips the untracked files that look like credentials, unless withCredentials is set.
 func Scan(dir string, withCredentials bool) (tree *uploads.Tree, warnings []string, err error) {
 	root, err := Resolve(dir)
 	if err != nil {
 		return nil, nil, err
 	}
 	if _, missing := exec.LookPath("git"); missing != nil {
-		tree, err := scanWithoutGit(dir, root, missing)
-		return tree, nil, err
+		return scanWithoutGit(dir, root, withCredentials, missing)
 	}
 	top, err := listWorkTree(root)
 	if err != nil {
@@ -32,14 +31,11 @@ func Scan(dir string, withCredentials bool) (tree *uploads.Tree, warnings []stri
 	}
 	outer := outerGitignore(root)
 	lostRules := top.standalone && top.unignored == nil && outer != ""
-	f := &filter{root: root, scopes: []scope{{workTree: top, screened: !withCredentials && (lostRules || top.unignored != nil)}}}
+	f := &filter{root: root, withCredentials: withCredentials, scopes: []scope{{workTree: top, lostRules: lostRules}}}
 	if tree, err = uploads.Scan(dir, f.skip); err != nil {
 		return nil, nil, err
 	}
-	if len(f.withheld) > 0 {
-		warnings = append(warnings, fmt.Sprintf("these ignored files in %s look like credentials, and are not uploaded: %s; "+
-			"to upload them, add the option credentials=true to -w", dir, terminal.Summarize(f.withheld)))
-	}
+	warnings = withheldWarning(dir, f.withheld)
 	switch {
 	case len(f.exposed) > 0:
 		warnings = append(warnings, fmt.Sprintf("git ignores %s itself, so no ignore rules from outside it apply, and these ignored files are uploaded: %s; "+
@@ -52,24 +48,37 @@ func Scan(dir string, withCredentials bool) (tree *uploads.Tree, warnings []stri
 }
 
 // scanWithoutGit lists the files to upload when git is not installed. It fails if it finds a .git or .gitignore that could exclude files.
-func scanWithoutGit(dir, root string, missing error) (*uploads.Tree, error) {
+func scanWithoutGit(dir, root string, withCredentials bool, missing error) (*uploads.Tree, []string, error) {
 	needsGit := func(name string) error {
 		return fmt.Errorf("%s needs git to find the ignored files; install git: %w", name, missing)
 	}
 	for parent := range Ancestors(root) {
 		if name := filepath.Join(parent, ".git"); Exists(name) {
-			return nil, needsGit(name)
+			return nil, nil, needsGit(name)
 		}
 	}
 	if name := outerGitignore(root); name != "" {
-		return nil, needsGit(name)
+		return nil, nil, needsGit(name)
 	}
-	return uploads.Scan(dir, func(name string, entry fs.DirEntry) (bool, error) {
+	var withheld []string
+	tree, err := uploads.Scan(dir, func(name string, entry fs.DirEntry) (bool, error) {
 		if entry.Name() == ".gitignore" || entry.Name() == ".git" {
 			return false, needsGit(name)
+		} else if !withCredentials && looksLikeCredential(filepath.Join(root, name), name, entry, false) {
+			withheld = append(withheld, name)
+			return true, nil
 		}
 		return entry.Name() == BackupName, nil
 	})
+	return tree, withheldWarning(dir, withheld), err
+}
+
+func withheldWarning(dir string, withheld []string) []string {
+	if len(withheld) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("these untracked files in %s look like credentials, and are not uploaded: %s; "+
+		"to upload them, use git add, or add the option credentials=true to -w", dir, terminal.Summarize(withheld))}
 }
 
 // outerGitignore returns the nearest .gitignore above root, or "". The search stops at the top of the git repository.
@@ -92,10 +101,12 @@ func outerGitignore(root string) (found string) {
 
 // A filter decides which files to skip during one walk of the uploaded directory.
 type filter struct {
+	withCredentials bool
+
 	root    string
 	scopes  []scope  // the git work trees that contain the current file, outermost first
 	exposed []string // uploaded files that match an ignore rule from outside root; filled only if git ignores root itself
-	// withheld lists the ignored files that are not uploaded because they look like credentials.
+	// withheld lists the untracked files that are not uploaded because they look like credentials.
 	withheld []string
 }
 
@@ -104,8 +115,8 @@ type scope struct {
 
 	prefix string // the work tree's path relative to the uploaded directory, with a trailing slash
 	sealed bool   // git treats this directory as a separate repository, so the enclosing work tree's rules do not apply in it
-	// screened means that ignore rules from outside the work tree do not apply, so its files are checked for credentials.
-	screened bool
+	// lostRules means that a .gitignore outside the work tree does not apply.
+	lostRules bool
 }
 
 func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
@@ -137,10 +148,11 @@ func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
 	return false, nil
 }
 
-// withholds reports whether to skip a file that only the rules from outside s would ignore.
+// withholds reports whether to skip a file that s does not ignore.
 func (f *filter) withholds(s scope, name string, entry fs.DirEntry) bool {
 	hasOwnRule := s.unignored != nil && s.unignored.files[fold(strings.TrimPrefix(name, s.prefix))] == nil
-	if s.screened && looksLikeCredential(filepath.Join(f.root, name), name, entry, hasOwnRule || s.unignored == nil) {
+	isUntracked := s.untracked[fold(strings.TrimPrefix(name, s.prefix))]
+	if isUntracked && !f.withCredentials && looksLikeCredential(filepath.Join(f.root, name), name, entry, hasOwnRule || s.lostRules) {
 		f.withheld = append(f.withheld, name)
 		return true
 	}

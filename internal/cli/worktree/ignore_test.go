@@ -34,7 +34,7 @@ func upload(t *testing.T, dir string) (files, warnings string) {
 
 func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 	const repository = "git init -q; w .gitignore '.env\ndist/'; "
-	const onPurpose = "to upload them, add the option credentials=true to -w"
+	const onPurpose = "to upload them, use git add, or add the option credentials=true to -w"
 	const gitlink = "git update-index --add --cacheinfo 160000,1111111111111111111111111111111111111111,"
 	for name, c := range map[string]struct{ setup, dir, files, warning string }{
 		"inside untracked directories": {
@@ -44,7 +44,7 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 		"a subdirectory": {setup: repository + "w svc/main.c; w svc/.env", dir: "svc", files: "main.c"},
 		"an ignored directory": {
 			setup: repository + "w a[1]/.gitignore '*.js'; w 'a[1]/dist/x/app.js'; w 'a[1]/dist/x/.env'", dir: "a[1]/dist/x", files: "app.js",
-			warning: "these ignored files in a[1]/dist/x look like credentials, and are not uploaded: .env; " + onPurpose +
+			warning: "these untracked files in a[1]/dist/x look like credentials, and are not uploaded: .env; " + onPurpose +
 				"\ngit ignores a[1]/dist/x itself, so no ignore rules from outside it apply, and these ignored files are uploaded: app.js; " +
 				"to keep them local, list them in a[1]/dist/x/.gitignore",
 		},
@@ -63,7 +63,7 @@ func TestIgnoredFilesStayLocalOrAreNamed(t *testing.T) {
 		"a .git that is no repository": {setup: repository + "w a/.git/x; w a/.env; w a/b", dir: ".", files: ".gitignore a/b"},
 		"a linked work tree whose repository is missing": {
 			setup: "w .git 'gitdir: /missing'; w .gitignore .env; w svc/.env", dir: "svc",
-			warning: "these ignored files in svc look like credentials, and are not uploaded: .env; " + onPurpose +
+			warning: "these untracked files in svc look like credentials, and are not uploaded: .env; " + onPurpose +
 				"\nthe ignore rules in .gitignore do not apply, because git finds no repository that contains svc; " +
 				"to keep files local, list them in svc/.gitignore",
 		},

@@ -27,9 +27,10 @@ type workTree struct {
 
 	// The keys of these maps are paths, normalized by the function fold.
 	files        map[string][]string // the paths exactly as git listed them; several can have the same key
-	parents      map[string]bool     // the directories that hold listed files
-	repositories map[string]bool     // submodules and nested repositories, whose files are not listed
-	ignoredDirs  map[string]bool     // the directories that git ignores; needed only for those without files, so filled on first use
+	untracked    map[string]bool
+	parents      map[string]bool // the directories that hold listed files
+	repositories map[string]bool // submodules and nested repositories, whose files are not listed
+	ignoredDirs  map[string]bool // the directories that git ignores; needed only for those without files, so filled on first use
 }
 
 func listWorkTree(dir string) (*workTree, error) {
@@ -72,6 +73,7 @@ func unignore(prefix string) (flags []string) {
 
 func (w *workTree) list(flags ...string) error {
 	w.files, w.parents, w.repositories = map[string][]string{}, map[string]bool{}, map[string]bool{}
+	w.untracked = map[string]bool{}
 	add := func(name string, isRepository bool) {
 		key := fold(path.Clean(name))
 		w.files[key] = append(w.files[key], path.Clean(name))
@@ -95,6 +97,7 @@ func (w *workTree) list(flags ...string) error {
 	for name := range strings.SplitSeq(untracked, "\x00") {
 		if name != "" {
 			add(name, strings.HasSuffix(name, "/"))
+			w.untracked[fold(name)] = true
 		}
 	}
 	return err

@@ -26,12 +26,14 @@ type Source struct {
 	Git            bool
 	Credentials    bool     // also upload the files that seem or are known to hold credentials
 	Caches         []string // the values of --cache, relative to the workspace
-	Definitions    []string // the absolute paths of the files that the run embeds, which no step needs to see
+	Definitions    []string // the absolute paths of the files that the run embeds
+	// Redirect is set if the workspace receives the repository for the run's own clones, instead of the files.
+	Redirect *gitdir.Redirect
 
 	Root         string         // Dir as an absolute path without symlinks
 	IsRepository bool           // Root is the top directory of a git repository
 	Tree         *uploads.Tree  // the files that Dir held when the flag was parsed
-	Commit       *gitdir.Commit // the commit of those files; set if Git is true, and by ParseWorkingTree
+	Commit       *gitdir.Commit // the commit of those files, if IsRepository
 	Warnings     []string       // such as about ignore rules that do not apply
 
 	listedAt time.Time // before Tree and Commit were made
@@ -41,14 +43,24 @@ func (s Source) String() string { return s.Workspace + "=" + s.Dir + s.Options }
 
 // ParseSource parses the value of -w for a directory, and lists the files to upload.
 func ParseSource(workspace, value string) (Source, error) {
-	return parseSource(workspace, value, false)
+	return parseSource(workspace, value, forUpload)
 }
 
-// ParseWorkingTree is like ParseSource, for the directory that may replace a clone. It commits the changes even without git=true,
-// because the plan needs the commit's ID.
-func ParseWorkingTree(dir string) (Source, error) { return parseSource("", dir, true) }
+// ListRepository is like ParseSource, for a directory that is only read.
+func ListRepository(dir string) (Source, error) { return parseSource("", dir, forReading) }
 
-func parseSource(workspace, value string, replacesClone bool) (Source, error) {
+type purpose int
+
+const (
+	forReading purpose = iota
+	forUpload
+	forWorkingTree
+)
+
+// ParseWorkingTree is like ParseSource, for the directory that a run tests in place of the server's commit.
+func ParseWorkingTree(dir string) (Source, error) { return parseSource("", dir, forWorkingTree) }
+
+func parseSource(workspace, value string, use purpose) (Source, error) {
 	s := Source{Workspace: workspace, Dir: value, Into: "."}
 	// A directory's name may contain a comma. So strip one ",option" at a time from the end, and stop as soon as the remaining path exists.
 	for _, err := os.Stat(s.Dir); err != nil; _, err = os.Stat(s.Dir) {
@@ -78,14 +90,17 @@ func parseSource(workspace, value string, replacesClone bool) (Source, error) {
 	}
 	var committing sync.WaitGroup
 	var commitErr error
-	if s.listedAt = time.Now(); s.IsRepository && (s.Git || replacesClone) {
-		committing.Go(func() { s.Commit, commitErr = commitChanges(s.Root, replacesClone) })
+	if s.listedAt = time.Now(); s.IsRepository && use != forReading { // even without git=true, because a task may clone the commit
+		committing.Go(func() { s.Commit, commitErr = commitChanges(s.Root, s.Credentials, use == forWorkingTree) })
 	}
 	s.Tree, s.Warnings, err = Scan(s.Dir, s.Credentials)
 	if committing.Wait(); s.Commit != nil && s.Commit.Rebasing {
 		s.Warnings = append(s.Warnings, "a rebase is in progress, so the run lacks the commits that git has not applied yet; run again after the rebase")
 	}
-	return s, cmp.Or(err, commitErr)
+	if commitErr != nil && (s.Git || use == forWorkingTree) {
+		return s, cmp.Or(err, commitErr)
+	}
+	return s, err
 }
 
 func (s *Source) setOption(option string) error {

@@ -38,10 +38,10 @@ internal/api/graph: [crds, internal/api/reference, internal/base/jsontree]
 internal/api/reference: [crds, test/util/cputime]
 internal/api/validation: [crds, internal/api/defaulting, internal/api/expression, internal/api/fields, internal/api/graph, internal/api/reference,
   internal/base/cachespec, internal/base/velero, internal/origin, internal/retrymemory, test/util/cputime]
-entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/secretfiles, internal/base/secretmarks, internal/files/edits, test/util/race,
+entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/redirect, internal/base/secretfiles, internal/base/secretmarks, test/util/race,
   test/util/require]
 entrypoint/cel: [internal/api/expression]
-entrypoint/local: [internal/files/uploads]
+entrypoint/local: [internal/base/redirect, internal/files/uploads]
 entrypoint/mask: [internal/base/secretfiles, internal/base/secretmarks, test/util/require]
 entrypoint/transfer: [crds, internal/base/buildtools, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins,
   internal/network/plainhttp, test/util/filetest, test/util/hostedregistry, test/util/require]
@@ -49,7 +49,7 @@ internal/base/logcipher: []
 internal/base/secretfiles: [test/util/require]
 internal/base/secretmarks: [test/util/require]
 internal/files/archive: [test/util/filetest]
-internal/files/edits: []
+internal/base/redirect: []
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
 internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/require]
 internal/network/imagelookup: [internal/base/imageconfig, internal/network/egress, internal/network/registry, test/util/fixture]
@@ -93,9 +93,9 @@ internal/engine/features/failures: [crds, internal/base/collect, internal/base/n
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
   internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/keptlog, internal/runwarning, reconcile/call, test/util/require]
 internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/engine/pipelinerun,
-  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/resolution, internal/engine/taskrun,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/timing,
-  internal/files/edits]
+  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/resolution,
+  internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/engine/timing]
 internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretfiles,
   internal/base/secretmarks, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
@@ -279,8 +279,8 @@ internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli
 internal/cli/command: [internal/base/yamlread, internal/cli/lint, internal/cli/terminal, test/util/require]
 internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
-internal/cli/definitions: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/yamlread, internal/cli/git,
-  internal/cli/lint, internal/cli/runspec]
+internal/cli/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/redirect,
+  internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
   internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs, internal/cli/runspec,
   internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/engine/taskrun/layout,
@@ -288,13 +288,14 @@ internal/cli/describe: [crds, internal/api/graph, internal/api/reference, intern
   test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
-internal/cli/execute: [crds, internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/cli/cluster, internal/cli/command,
-  internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git, internal/cli/helperpod, internal/cli/lint,
-  internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets, internal/cli/upload,
-  internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest, test/util/require,
-  test/util/testserver]
+internal/cli/execute: [crds, internal/engine/variables,
+  internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/base/redirect, internal/cli/cluster,
+  internal/cli/command, internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git,
+  internal/cli/helperpod, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec,
+  internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest,
+  test/util/require, test/util/testserver]
 internal/cli/git: [internal/cli/identity, test/util/filetest, test/util/require]
-internal/cli/gitdir: [internal/cli/git, internal/files/uploads, test/util/require]
+internal/cli/gitdir: [internal/base/redirect, internal/cli/git, internal/files/uploads, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   internal/engine/timing, internal/engine/variables, internal/runwarning, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/identity: [crds, internal/base/collect, internal/base/pac, test/util/require]
@@ -308,10 +309,11 @@ internal/cli/live: [internal/base/collect, internal/cli/describe, internal/cli/l
 internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/base/secretmarks, internal/cli/cluster, internal/cli/command,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require,
   test/util/testserver]
-internal/cli/plan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/collect,
-  internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/lint, internal/cli/runspec, internal/cli/worktree,
-  internal/engine/pipelinerun/matrix, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/files/uploads, internal/origin,
-  test/util/filetest, test/util/require]
+internal/cli/plan: [crds, internal/files/uploads,
+  internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/collect,
+  internal/base/redirect, internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/gitdir, internal/cli/lint, internal/cli/runspec,
+  internal/cli/worktree, internal/engine/pipelinerun/matrix, internal/engine/placement, internal/engine/resolution, internal/engine/variables,
+  internal/files/uploads, internal/origin, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, internal/api/defaulting,
   internal/api/reference, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec,
   internal/cli/terminal, internal/engine/pipelinerun/runinfo, internal/engine/variables,
@@ -333,13 +335,14 @@ internal/cli/settings: [internal/base/collect, internal/cli/cluster, internal/cl
   internal/cli/terminal, internal/controller/config/option, test/util/require]
 internal/cli/sleep: []
 internal/cli/terminal: [internal/base/collect]
-internal/cli/upload: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec,
-  internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/edits, internal/files/uploads, reconcile/call, test/util/require]
+internal/cli/upload: [crds, internal/base/collect, internal/base/redirect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod,
+  internal/cli/identity, internal/cli/plan, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/uploads,
+  reconcile/call, test/util/require]
 internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage, test/util/require]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,
   test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
 internal/cli/worktree: [crds, internal/base/collect, internal/base/utf8text, internal/cli/git, internal/cli/gitdir, internal/cli/sleep, internal/cli/terminal,
-  internal/files/edits, internal/files/uploads, test/util/filetest, test/util/require]
+  internal/files/uploads, test/util/filetest, test/util/require]
 internal/controller/config: [internal/base/yamlread, internal/controller/config/option, internal/controller/settings, internal/controller/shard,
   internal/controller/tracing, internal/network/egress, internal/network/imagelookup, test/util/golden, test/util/require]
 internal/controller/config/option: []

@@ -22,28 +22,28 @@ import (
 const gitImageName = "docker.io/alpine/git:v2.49.1"
 
 // LoadGit loads a stand-in for gitImageName into the cluster. The stand-in contains this machine's git and can clone over HTTP.
-func LoadGit(t *testing.T) {
-	t.Helper()
+func LoadGit(tb testing.TB) {
+	tb.Helper()
 	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http"}
-	Load(t, Debian(t, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
+	Load(tb, Debian(tb, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
 }
 
 // Debian builds a stand-in for a public image, because the test cluster cannot download images. The image contains busybox, the
 // given files, and the given programs from this machine with their libraries. The same arguments give the same digest.
-func Debian(t *testing.T, programs []string, files map[string]string) v1.Image {
-	t.Helper()
+func Debian(tb testing.TB, programs []string, files map[string]string) v1.Image {
+	tb.Helper()
 	check := func(err error) {
-		t.Helper()
+		tb.Helper()
 		if err != nil {
-			t.Fatal(err)
+			tb.Fatal(err)
 		}
 	}
 	for _, program := range programs {
 		if _, err := os.Stat(program); err != nil {
-			t.Fatalf("%v; install its Debian package with devcluster/install.sh", err)
+			tb.Fatalf("%v; install its Debian package with devcluster/install.sh", err)
 		}
 	}
-	root := t.TempDir()
+	root := tb.TempDir()
 	for name, text := range files {
 		path := filepath.Join(root, name)
 		check(os.MkdirAll(filepath.Dir(path), 0o755))
@@ -59,7 +59,7 @@ for applet in $(bin/busybox --list); do [ -e "bin/$applet" ] || ln -s busybox "b
 chmod -R a+rX .
 chmod 1777 tmp var/tmp
 tar --create --sort=name --mtime=@0 *`
-	assemble := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", script, root}, programs...)...)
+	assemble := exec.CommandContext(tb.Context(), "sh", append([]string{"-ec", script, root}, programs...)...)
 	assemble.Stderr = os.Stderr
 	archive, err := assemble.Output()
 	check(err)
@@ -72,9 +72,9 @@ tar --create --sort=name --mtime=@0 *`
 }
 
 // WithDirectories adds directories of this machine to an image, and puts path first in its PATH. It leaves out their tests.
-func WithDirectories(t *testing.T, image v1.Image, path string, dirs ...string) v1.Image {
-	t.Helper()
-	archive, err := exec.CommandContext(t.Context(), "tar", append([]string{
+func WithDirectories(tb testing.TB, image v1.Image, path string, dirs ...string) v1.Image {
+	tb.Helper()
+	archive, err := exec.CommandContext(tb.Context(), "tar", append([]string{
 		"--create", "--dereference", "--sort=name", "--mtime=@0", "--exclude=testdata", "--exclude=test", "--exclude=*_test.go",
 	}, dirs...)...).Output()
 	if err == nil {
@@ -84,17 +84,17 @@ func WithDirectories(t *testing.T, image v1.Image, path string, dirs ...string) 
 		image, err = mutate.Config(image, v1.Config{Cmd: []string{"sh"}, Env: []string{"PATH=" + path + ":/usr/bin:/bin"}})
 	}
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	return image
 }
 
 // WithEnv sets variables, given as NAME=value, in an image's environment.
-func WithEnv(t *testing.T, image v1.Image, variables ...string) v1.Image {
-	t.Helper()
+func WithEnv(tb testing.TB, image v1.Image, variables ...string) v1.Image {
+	tb.Helper()
 	file, err := image.ConfigFile()
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	config := file.Config.DeepCopy()
 	for _, variable := range variables {
@@ -102,21 +102,21 @@ func WithEnv(t *testing.T, image v1.Image, variables ...string) v1.Image {
 		config.Env = append(slices.DeleteFunc(config.Env, func(old string) bool { return strings.HasPrefix(old, name+"=") }), variable)
 	}
 	if image, err = mutate.Config(image, *config); err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	return image
 }
 
 // Load gives an image a name in the devcluster of KUBECONFIG. The calling package must be a subdirectory of test.
-func Load(t *testing.T, image v1.Image, as string) {
-	t.Helper()
-	dir, err := layout.Write(t.TempDir(), mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: image}))
+func Load(tb testing.TB, image v1.Image, as string) {
+	tb.Helper()
+	dir, err := layout.Write(tb.TempDir(), mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: image}))
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
-	load := exec.CommandContext(t.Context(), "../../devcluster/load-image.sh", string(dir), as)
+	load := exec.CommandContext(tb.Context(), "../../devcluster/load-image.sh", string(dir), as)
 	load.Env = append(os.Environ(), "NAME="+filepath.Base(filepath.Dir(os.Getenv("KUBECONFIG"))))
 	if out, err := load.CombinedOutput(); err != nil {
-		t.Fatalf("load %s: %v\n%s", as, err, out)
+		tb.Fatalf("load %s: %v\n%s", as, err, out)
 	}
 }

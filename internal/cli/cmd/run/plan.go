@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/check"
@@ -41,6 +44,9 @@ func (r *runner) plan(ctx context.Context) *round {
 		return this
 	}
 	if err = cmp.Or(err, r.readLocalFiles(&this.input)); err == nil {
+		if !r.DryRun {
+			this.input.IsMissing = func(n plan.Need) bool { return r.isMissing(ctx, this.input.Definitions.Target.Namespace, n) }
+		}
 		this.plan, err = plan.New(this.input)
 		r.explain(this.plan, err == nil)
 	}
@@ -60,6 +66,9 @@ func (r *runner) readDefinitions(ctx context.Context, this *round) error {
 		return command.InputError{Err: err}
 	}
 	this.files, source.Uploaded = slices.Clone(source.Paths), this.input.Uploaded
+	if repository := this.input.Repository(); repository != nil {
+		source.Changes = func(target string) (map[string][]string, error) { return repository.Commit.Changes(ctx, target) }
+	}
 	if source.Disabled, err = lint.ParseRules(r.DisabledRules); err != nil {
 		return command.UsageError{Err: err}
 	}
@@ -73,6 +82,12 @@ func (r *runner) readDefinitions(ctx context.Context, this *round) error {
 			set.Target.Kind, r.Chosen.Kind, r.Chosen.File)
 	}
 	return nil
+}
+
+// isMissing reports whether the cluster says that it lacks a Task. namespace is the one in the run's file.
+func (r *runner) isMissing(ctx context.Context, namespace string, n plan.Need) bool {
+	client, err := r.connectTo(cmp.Or(r.Cluster.Namespace, namespace), io.Discard) // the next phase reports an error
+	return err == nil && apierrors.IsNotFound(client.Object(n.Kind, n.Namespace, n.Name).Do(ctx).Error())
 }
 
 // readUploads adds the working tree, and the directories that -w names.
@@ -96,17 +111,27 @@ func (r *runner) readUploads(ctx context.Context, in *plan.Input) error {
 	return nil
 }
 
-// readLocalFiles adds what --out and --secret name, and tells the uploads which of their files the run embeds.
+// readLocalFiles adds what --out and --secret name. It tells the uploads which of their files the run embeds, and which tags the user has passed.
 func (r *runner) readLocalFiles(in *plan.Input) (err error) {
 	embedded := collect.Map(in.Definitions.Objects, func(o *lint.Object) string {
-		file, _ := worktree.Resolve(o.File()) // at worst, the steps check the file
+		file, _ := worktree.Resolve(o.File()) // at worst, a save during the run gets no warning
 		return file
 	})
+	passed := slices.Collect(maps.Values(in.Definitions.Given))
+	for _, flag := range r.Params {
+		_, value, _ := strings.Cut(flag, "=")
+		passed = append(passed, value)
+	}
+	prepare := func(s *worktree.Source) {
+		if s.Definitions = embedded; s.Commit != nil {
+			s.Commit.HideTags(passed, in.Definitions.Given["git_tag"])
+		}
+	}
 	for i := range in.Uploads {
-		in.Uploads[i].Definitions = embedded
+		prepare(&in.Uploads[i])
 	}
 	if in.WorkingTree != nil {
-		in.WorkingTree.Source.Definitions = embedded
+		prepare(&in.WorkingTree.Source)
 	}
 	if in.Outputs, err = download.ParseOutputs(r.Outputs); err != nil {
 		return fmt.Errorf("--out %w", err)

@@ -33,10 +33,10 @@ import (
 
 const long = "millrace run lints your files and creates one run, with the local definitions embedded. It follows the logs, prints a summary, " +
 	"and exits with 0 only if the run succeeds. If the files have several runs, NAME or KIND/NAME selects one. Ctrl-C offers to cancel the run.\n\n" +
-	"Without -f, it tests your working tree. It reads .tekton, tekton or the current directory, and uploads the repository in place of the task " +
-	"that clones it. It prints what it guessed, and uses the flags that --save wrote to " + project.FileName + ".\n\n" +
+	"Without -f, it tests your working tree. It reads .tekton, tekton or the current directory, and uploads a commit of your files, " +
+	"which the run's own clone then gets. It prints what it guessed, and uses the flags that --save wrote to " + project.FileName + ".\n\n" +
 	"-w NAME=./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true] uploads a directory, without the files that git ignores. " +
-	"git=true adds enough of .git for git describe and git diff. If git ignores DIR itself, credentials=true also uploads the files that look like credentials."
+	"git=true adds enough of .git for git describe and git diff. credentials=true also uploads the untracked files that look like credentials."
 
 const examples = `  # Test your working tree.
   millrace run

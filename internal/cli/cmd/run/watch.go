@@ -26,7 +26,7 @@ func (r *runner) watch(ctx context.Context, this *round, options execute.Options
 	for dirs := []string(nil); ; this = r.plan(ctx) {
 		err := this.err
 		if err == nil || len(this.plan.Uploads) > 0 { // a plan that has failed early does not know the directories
-			dirs = collect.Map(this.plan.Uploads, func(s worktree.Source) string { return s.Root })
+			dirs = slices.Compact(slices.Sorted(slices.Values(collect.Map(this.plan.Uploads, func(s worktree.Source) string { return s.Root }))))
 		}
 		options.Watcher.Track(dirs, this.files, this.input.ReadAt)
 		if err == nil {

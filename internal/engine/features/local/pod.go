@@ -1,9 +1,6 @@
 package local
 
 import (
-	"cmp"
-	"encoding/json"
-	"path"
 	"slices"
 	"strconv"
 
@@ -12,7 +9,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
-	"millrace/internal/files/edits"
 )
 
 const (
@@ -27,16 +23,20 @@ func pausesOnFailure(run *crds.TaskRun) bool {
 }
 
 func addToPod(d *pod.Draft) (a pod.Addition) {
-	pauses, edited := pausesOnFailure(d.Run), editedFiles(d)
-	if pauses || slices.ContainsFunc(d.Spec.Steps, func(step crds.Step) bool { return len(step.Command) > 0 && step.Command[0] == crds.PathLocalHelper }) {
+	pauses := pausesOnFailure(d.Run)
+	hasRepository := slices.ContainsFunc(d.Workspaces.Declared, func(w crds.WorkspaceDeclaration) bool {
+		return w.Name == crds.WorkspaceRepository && w.MountPath == crds.PathRepository
+	})
+	isHelper := slices.ContainsFunc(d.Spec.Steps, func(step crds.Step) bool { return len(step.Command) > 0 && step.Command[0] == crds.PathLocalHelper })
+	if pauses || hasRepository || isHelper {
 		a.Programs = []string{helperPathInImage}
 	}
 	a.Steps = make([]pod.StepAddition, len(d.Steps))
 	for i, c := range d.Steps {
 		step := &a.Steps[i]
 		step.EntrypointImage = c.Image == crds.ImageEntrypoint
-		if len(edited[i]) > 0 {
-			step.Flags = []string{"-edits", edits.EncodeFlag(edited[i])}
+		if hasRepository {
+			step.Flags = []string{"-repository", crds.PathRepository}
 		}
 		if pauses {
 			// A paused step saves its env variables, which may be secret. Each step therefore gets its own in-memory volume.
@@ -48,28 +48,4 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 		}
 	}
 	return a
-}
-
-// editedFiles returns where each step mounts the files in crds.AnnotationEdits, by the step's index.
-func editedFiles(d *pod.Draft) map[int][]edits.File {
-	var list edits.List
-	if text := d.Run.Annotations[crds.AnnotationEdits]; text == "" || json.Unmarshal([]byte(text), &list) != nil {
-		return nil
-	}
-	keys := map[string]string{} // of list, by the volume's name
-	for _, w := range d.Workspaces.Registry.Workspaces {
-		keys[d.Workspaces.VolumeName(w)] = w.Name
-	}
-	for _, v := range d.Volumes {
-		if v.PersistentVolumeClaim != nil {
-			keys[v.Name] = edits.ClaimPrefix + v.PersistentVolumeClaim.ClaimName
-		}
-	}
-	files := map[int][]edits.File{}
-	for i, step := range d.Steps {
-		for _, m := range step.VolumeMounts {
-			files[i] = append(files[i], list.Mounted(keys[m.Name], cmp.Or(m.SubPathExpr, m.SubPath), path.Join("/", m.MountPath))...)
-		}
-	}
-	return files
 }

@@ -1,5 +1,5 @@
 // Package local is the controller's part of the command "millrace run". It holds a run while the command uploads
-// local files, and lets the command copy files from a pod and debug a step.
+// local files, gives each task the uploaded repository, and lets the command copy files from a pod and debug a step.
 package local
 
 import (
@@ -33,7 +33,7 @@ func TaskRuns() taskrun.Feature {
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler.
 func PipelineRuns() pipelinerun.Feature {
-	return pipelinerun.Feature{Plan: planner.Feature{Hold: holdPipelineRun}, Observe: observePipelineRun}
+	return pipelinerun.Feature{Plan: planner.Feature{Hold: holdPipelineRun, Written: passRepository}, Observe: observePipelineRun}
 }
 
 // withRepository tells the command where to upload: it adds the OCI repository that the run will inherit to the status annotations.

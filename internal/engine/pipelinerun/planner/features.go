@@ -20,7 +20,10 @@ type Feature struct {
 	// so a hold that waits for one must set Plan.Requeue.
 	Hold func(*Planner) (Plan, bool)
 
-	// Prepare is called when the Pipeline is loaded, before it is validated. It receives a copy of the run with its first
+	// Written is called when the Pipeline is loaded. It returns the pipeline that the run executes, which is a copy if it differs.
+	Written func(*crds.PipelineRun, *crds.PipelineSpec) *crds.PipelineSpec
+
+	// Prepare is called next, before the pipeline is validated. It receives a copy of the run with its first
 	// status, and may add to that status. The status is written only if the run starts or fails. A Failure fails the run.
 	Prepare func(*Planner, *crds.PipelineRun) *failure.Failure
 

@@ -38,6 +38,11 @@ func (p *Planner) StartRun() Plan {
 	if f != nil {
 		return p.FailUnstartedRun(f)
 	}
+	for _, feature := range p.Config.Features {
+		if feature.Written != nil {
+			spec = feature.Written(p.Run, spec)
+		}
+	}
 	started := &Planner{Observation: p.Observation, Now: p.Now, Config: p.Config}
 	started.Run, f = p.runWithInitialStatus(spec)
 	if f != nil {

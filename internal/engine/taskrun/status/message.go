@@ -124,7 +124,7 @@ type stepReport struct {
 
 	receivedSignal   bool   // the container received a signal while the command ran
 	oversizedResults string // lists the results that did not fit in the termination message, with their sizes
-	edits            string // the result of edits.Check
+	fetched          bool   // see crds.StatusFetched
 	resultError      string // why a result could not be read
 }
 
@@ -171,8 +171,8 @@ func (r *stepReport) applyInternalEntry(e messageEntry) {
 		r.reason = e.Value
 	case "Signalled":
 		r.receivedSignal = true
-	case "Edits":
-		r.edits = e.Value
+	case "Fetched":
+		r.fetched = true
 	case "TooLarge":
 		r.oversizedResults = e.Value
 	case "Outdated":

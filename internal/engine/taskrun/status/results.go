@@ -146,7 +146,7 @@ type oversizedResult struct {
 
 // rawResults holds the results that steps wrote, before they are checked against declarations.
 type rawResults struct {
-	edits []string // the lines of crds.StatusEdits
+	fetched bool // see crds.StatusFetched
 
 	taskResultValues map[string]string
 	stepResultValues map[string]map[string]string // step result values, by container name and then by result name
@@ -176,9 +176,7 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		}
 		report := parseStepReport(status.State.Terminated.Message)
 		reports[status.Name] = report
-		if report.edits != "" {
-			raw.edits = append(raw.edits, strings.TrimPrefix(status.Name, "step-")+" "+report.edits)
-		}
+		raw.fetched = raw.fetched || report.fetched
 		for _, result := range report.taskResults {
 			if _, seen := raw.taskResultValues[result.Key]; !seen {
 				raw.firstReportingStep[result.Key] = i

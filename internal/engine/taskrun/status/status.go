@@ -48,8 +48,8 @@ func WithResults(status crds.TaskRunStatus, pod *corev1.Pod, log []byte) (crds.T
 	parsed := parseTaskResults(status.TaskSpec, raw)
 	status.Steps = raw.addToStepStates(status.TaskSpec, status.Steps)
 	status.Results, status.Artifacts = parsed.results, raw.artifacts
-	if len(raw.edits) > 0 {
-		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusEdits: strings.Join(raw.edits, "\n")})
+	if raw.fetched {
+		status.Annotations = collect.Merged(status.Annotations, map[string]string{crds.StatusFetched: "true"})
 	}
 	return status, cmp.Or(truncated, parsed.asFailure(resultsSidecarMaxSize(pod)))
 }

@@ -39,7 +39,7 @@ type Set struct {
 }
 
 // Resolve binds and validates a task's workspaces, and adds the $(workspaces.*) variables to p. An
-// embedded task need not declare the workspaces that its run binds.
+// embedded task need not declare the workspaces that its run binds, and no task declares crds.WorkspaceRepository.
 func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, bindingVars variables.Set, c Config) (Set, error) {
 	declared, err := variables.Apply(variables.New(), spec.Workspaces) // with no variables, Apply only copies the workspaces and undoes variables.Literal
 	if err != nil {
@@ -50,7 +50,11 @@ func Resolve(run *crds.TaskRun, spec *crds.TaskSpec, p variables.Passes, binding
 		return w, err
 	}
 	for _, b := range w.bindings {
-		if _, ok := w.findDeclaration(b.Name); !ok && run.Spec.TaskSpec != nil {
+		switch _, isDeclared := w.findDeclaration(b.Name); {
+		case isDeclared:
+		case b.Name == crds.WorkspaceRepository:
+			w.Declared = append(w.Declared, crds.WorkspaceDeclaration{Name: b.Name, MountPath: crds.PathRepository, ReadOnly: true})
+		case run.Spec.TaskSpec != nil:
 			w.Declared = append(w.Declared, crds.WorkspaceDeclaration{Name: b.Name})
 		}
 	}

@@ -1,0 +1,160 @@
+package gitdir_test
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"millrace/internal/base/redirect"
+	"millrace/internal/cli/gitdir"
+	"millrace/test/util/require"
+)
+
+var stepGit = flag.String("git", "", "the directory of the git that the steps use, to test another version")
+
+// proxy is the helper program of the pods.
+var proxy string
+
+func TestMain(m *testing.M) {
+	dir, err := os.MkdirTemp("", "proxy")
+	if err != nil {
+		panic(err)
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	proxy = dir + "/local"
+	if out, err := exec.Command("go", "build", "-o", proxy, "../../../entrypoint/local").CombinedOutput(); err != nil {
+		panic(string(out))
+	}
+	m.Run()
+}
+
+func shell(t *testing.T, dir, script string, env ...string) (string, error) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "bash", "-ec", script)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+// newCheckout returns a checkout of https://git.example.com/team/app on the branch topic, with an edit in it and one in its submodule.
+func newCheckout(t *testing.T) string {
+	t.Helper()
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("XDG_CONFIG_HOME", home)
+	out, err := shell(t, home, `git config --global user.name n; git config --global user.email e; git config --global init.defaultBranch main
+		c() { echo "$2" >$1; git add .; git commit -qm "$2"; }
+		git init -q lib; git init -q server; cd lib; c l old; cd ../server; c a first; git tag -am one v1; c a old; git branch release
+		git -c protocol.file.allow=always submodule -q add ../lib lib; git commit -qm lib
+		cd ..; git -c protocol.file.allow=always clone -q --recurse-submodules server app; cd app
+		git remote set-url origin git@git.example.com:team/app.git; git -C lib remote set-url origin https://git.example.com/team/lib
+		git checkout -qb private; c private secret; git tag backup; git checkout -qb topic main; c b own; git tag v2
+		echo new >a; echo new >lib/l`)
+	if err != nil {
+		t.Fatal(err, out)
+	}
+	return home + "/app"
+}
+
+// serve lays the checkout out as an upload does, for another user if it can. It returns the directory and the commit.
+func serve(t *testing.T, checkout string, r gitdir.Redirect) (dir, commit string) {
+	t.Helper()
+	c, err := gitdir.CommitChanges(t.Context(), checkout, gitdir.Options{Cache: filepath.Dir(checkout) + "/cache"})
+	require.NoError(t, err)
+	c.HideTags(nil, "")
+	served, err := c.Serve(t.Context(), r)
+	require.NoError(t, err)
+	script := `[ "$(id -u)" != 0 ] || chown -R 1234 .`
+	for name, from := range served.GitDirs {
+		script = "cp -r " + from + "/. " + name + "; " + script
+	}
+	_, err = shell(t, served.Dir, script)
+	require.NoError(t, err)
+	return served.Dir, c.ID
+}
+
+// step runs a script as a step would. It returns the output, and whether the step would report that it fetched the commit.
+func step(t *testing.T, dir, commit, script string) (output string, fetched bool) {
+	t.Helper()
+	marker := t.TempDir() + "/fetched"
+	env := []string{"URL=https://git.example.com/team/app", "COMMIT=" + commit, "PATH=" + strings.TrimPrefix(*stepGit+":"+os.Getenv("PATH"), ":")}
+	for name, value := range redirect.Environment(dir, proxy, marker, "'advice.detachedHead=false'") {
+		env = append(env, name+"="+value)
+	}
+	output, _ = shell(t, t.TempDir(), script, append(env, "GIT_ALLOW_PROTOCOL=git")...) // a URL that is not redirected reaches no server
+	_, err := os.Stat(marker)
+	return output, err == nil
+}
+
+func TestGitGetsTheCommitThatAPushWouldHave(t *testing.T) {
+	spellings := []string{"ssh://me@git.example.com:2222/team/app.git", "https://bot:${TOKEN}@git.example.com/team/app"}
+	dir, commit := serve(t, newCheckout(t), gitdir.Redirect{Spellings: spellings})
+	const fetch = "git init -q; git fetch -q --depth=1 $URL $COMMIT; git reset -q --hard FETCH_HEAD; "
+	for name, tc := range map[string]struct {
+		script, want string
+		fetched      bool
+	}{
+		"shallow fetch":        {fetch + "cat a b; git rev-list --count HEAD", "new\nown\n1\n", true},
+		"full clone":           {"git clone -q $URL.git; cd app; git checkout -q $COMMIT; git fsck --no-progress; git show v1:a; cat a", "first\nnew\n", true},
+		"by branch":            {"git clone -q --depth=1 -b topic git@git.example.com:team/app .; cat a", "new\n", true},
+		"the run's spelling":   {"git clone -q -b topic ssh://me@git.example.com:2222/team/app/ .; cat a", "new\n", true},
+		"changes":              {"git clone -q -b topic $URL .; git diff --name-only origin/main...HEAD; git show origin/release:a", "a\nb\nlib\nold\n", true},
+		"tags":                 {"git clone -q -b topic $URL .; git tag; git branch -r --list '*/private'", "v1\nv2\n", true},
+		"submodule":            {fetch + "git remote add origin $URL; git submodule -q update --init --depth=1 2>/dev/null; cat lib/l", "new\n", true},
+		"only the target":      {"git clone -q --depth=1 $URL .; cat a", "old\n", false},
+		"push":                 {fetch + "git push $URL HEAD:refs/heads/main", "millrace run does not let a step push", true},
+		"push with a token":    {fetch + "git push https://bot:x@git.example.com/team/app HEAD:main", "remote error: millrace run does not", true},
+		"a longer name":        {"git ls-remote --get-url $URL-config; git ls-remote --get-url $URL.github.io", "$URL-config\n$URL.github.io\n", false},
+		"a path below the URL": {"git ls-remote $URL/other", "has no such repository", false},
+	} {
+		got, fetched := step(t, dir, commit, tc.script)
+		if want := strings.ReplaceAll(tc.want, "$URL", "https://git.example.com/team/app"); !strings.Contains(got, want) || fetched != tc.fetched ||
+			strings.HasSuffix(want, "\n") && got != want {
+			t.Errorf("%s: fetched is %t, and git printed:\n%s", name, fetched, got)
+		}
+	}
+}
+
+func TestRunWithoutARevisionGetsTheCommitOnTheBranchThatItClones(t *testing.T) {
+	checkout := newCheckout(t)
+	dir, commit := serve(t, checkout, gitdir.Redirect{IsDefault: true})
+	got, _ := step(t, dir, commit, "git clone -q $URL .; cat a; git show origin/main:a")
+	require.Equal(t, got, "new\nold\n")
+	dir, commit = serve(t, checkout, gitdir.Redirect{IsDefault: true, Pushed: []string{"main"}})
+	got, _ = step(t, dir, commit, "git init -q; git remote add origin $URL; git fetch -q origin; git reset -q --hard origin/main; cat a")
+	require.Equal(t, got, "new\n")
+}
+
+func TestNoStepFindsATagOnTheCommit(t *testing.T) {
+	checkout := newCheckout(t)
+	_, err := shell(t, checkout, "git commit -qam release; git -C lib checkout -q .; git tag -am three v3")
+	require.NoError(t, err)
+	dir, commit := serve(t, checkout, gitdir.Redirect{IsDefault: true})
+	got, _ := step(t, dir, commit, "git clone -q $URL .; git tag --points-at HEAD; git tag")
+	require.Equal(t, got, "v1\nv2\n")
+}
+
+func TestLaterCommitsKeepTheLargePackAndDropWhatWasAmended(t *testing.T) {
+	checkout := newCheckout(t)
+	_, err := shell(t, checkout, "head -c 200000 /dev/urandom >big; git add big; git commit -qm big; git commit -q --allow-empty -m next")
+	require.NoError(t, err)
+	largest := ""
+	for _, change := range []string{
+		":", "echo x >a", "git commit -qam mistake", "echo y >a; git commit -qa --amend -m fixed", "git branch -rd origin/release",
+	} {
+		_, err := shell(t, checkout, change)
+		require.NoError(t, err)
+		dir, commit := serve(t, checkout, gitdir.Redirect{IsDefault: true})
+		got, _ := step(t, dir, commit, "git clone -q $URL .; git fsck --no-progress; git rev-parse HEAD")
+		require.Equal(t, got, commit+"\n")
+		pack, err := shell(t, dir+"/0/team/app", `ls -S objects/pack | head -1; git -c safe.directory='*' --git-dir=. fsck --unreachable --no-progress`)
+		require.NoError(t, err)
+		if largest == "" {
+			largest = pack
+		}
+		require.Equal(t, pack, largest)
+	}
+}
