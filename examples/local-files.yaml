@@ -1,5 +1,5 @@
-# A Task that changes one uploaded file and writes a report, for `millrace run -w source=. --out source:.=.`.
-# page: docs/use/local-files.md
+# A Task that changes one uploaded file and counts its runs, for the flags -w, --out and --cache of `millrace run`.
+# page: docs/use/local-runs.md
 apiVersion: tekton.dev/v1
 kind: Task
 metadata:
@@ -12,6 +12,7 @@ spec:
     image: busybox
     workingDir: $(workspaces.source.path)
     script: |
-      ls -A | xargs echo
       sed -i s/hello/Hello/ greeting.txt
-      echo formatted > report.txt
+      mkdir -p deps
+      echo run >> deps/runs
+      echo "run $(wc -l < deps/runs)"
