@@ -371,6 +371,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		// A pod is scheduled and runs between the read that found it unscheduled and its deletion. Its files must not be lost in silence.
 		`seed=902065 workload="outages" chaos=1`,
 		`seed=902078 workload="outages" chaos=1`,
+		// Another program changes the owner of a pod whose kubelet reports late. The steps must not run again once that pod is deleted.
+		`seed=903098 workload="outages" chaos=1`,
 		// A standby replica sees the deletion of a child run and then becomes the leader. It must not recreate the child run.
 		`seed=407 workload="features" chaos=1`,
 		// An outage begins while a new leader works through 39 runs. Each run backs off separately, and invariant I11 must allow that.

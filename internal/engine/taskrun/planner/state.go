@@ -6,6 +6,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
+	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
 )
@@ -122,7 +123,8 @@ func (pl *Planner) handleForeignPod() Plan {
 	p := Plan{Why: fmt.Sprintf("pod %s belongs to an earlier owner and awaits deletion", pl.Pod.Name)}
 	if waited >= pl.Config.ExplainPendingAfter {
 		runStatus := pl.Run.Status
-		if !pl.AttemptStarted() {
+		// The pod may be the run's own with a changed owner. Its status cannot yet rule out that its steps have started.
+		if layout.RunUID(pl.Pod) != pl.Run.UID && !pl.AttemptStarted() {
 			runStatus = withoutSubmission(runStatus)
 		}
 		p = pl.PatchStatus(p.Why, pl.WithCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, fmt.Sprintf(
