@@ -18,8 +18,7 @@ import (
 // directories bench/, crds/ and internal/api/, whose files are serialization fixtures that cannot run.
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
-	const starters = "internal/cli/cmd/initrepo/starters" // only Pipelines-as-Code and millrace run can fill in their placeholders
-	skipped := []string{"bench", "crds", "devcluster", "dist", "internal/api", starters}
+	skipped := []string{"bench", "crds", "devcluster", "dist", "internal/api"}
 	check(t, fs.WalkDir(os.DirFS(fromRoot(".")), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

@@ -40,11 +40,11 @@ func (r *reader) branchValues(c git.Checkout) map[string]string {
 		return nil
 	case r.Uploaded == nil:
 		maps.DeleteFunc(values, func(name, _ string) bool { return reachesGuard(r.set.Inputs, name) })
-	case c.DefaultBranch == "" || on.pullRequest && on.excludes(c.DefaultBranch):
+	case on.pullRequest && c.DefaultBranch != "" && on.excludes(c.DefaultBranch):
 		values = map[string]string{"source_branch": c.LocalBranch()}
-	case on.pullRequest && (!on.push || !reachesGuard(r.set.Inputs, "target_branch")): // a guard on the target is then for pull requests too
+	case on.pullRequest && c.DefaultBranch != "" && (!on.push || !reachesGuard(r.set.Inputs, "target_branch")): // a guard on the target is then for pull requests too
 		values["source_branch"] = c.LocalBranch()
-	default: // the target of a push is the pushed branch, which a release may wait for
+	default: // the target of a push is the pushed branch, which a release may wait for; or the server has no branch yet
 		values = map[string]string{"source_branch": c.LocalBranch(), "target_branch": git.LocalBase}
 	}
 	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })

@@ -43,6 +43,10 @@ func (c Client) Checkout(ctx context.Context) (found Checkout) {
 	remoteRefs := "refs/remotes/" + remote + "/"
 	found.Branch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", "HEAD"), "refs/heads/")
 	found.DefaultBranch = strings.TrimPrefix(c.Line(ctx, "symbolic-ref", remoteRefs+"HEAD"), remoteRefs)
+	if found.DefaultBranch == "" && remote != "" { // only git clone records it
+		usual, _, _ := strings.Cut(c.Line(ctx, "for-each-ref", "--format=%(refname)", remoteRefs+"main", remoteRefs+"master"), "\n")
+		found.DefaultBranch = strings.TrimPrefix(usual, remoteRefs)
+	}
 	return found
 }
 

@@ -140,6 +140,9 @@ func (c *Commit) asPushed(r Redirect) *Commit {
 			break
 		}
 	}
+	if s.base == "" { // nothing has been pushed, so the changes are those since the last commit
+		s.branches[heads+git.LocalBase] = cmp.Or(s.usersHead, c.ID)
+	}
 	for _, name := range slices.Concat(s.ownBranches, r.Pushed) {
 		s.branches[heads+name] = c.ID
 	}

@@ -18,14 +18,22 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// gitImageName is the git image that the guides use.
-const gitImageName = "docker.io/alpine/git:v2.49.1"
-
-// LoadGit loads a stand-in for gitImageName into the cluster. The stand-in contains this machine's git and can clone over HTTP.
+// LoadGit loads stand-ins for the git images of the guides and of millrace init into the cluster. They contain this machine's git and Bash,
+// and can clone over HTTP.
 func LoadGit(tb testing.TB) {
 	tb.Helper()
-	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http"}
-	Load(tb, Debian(tb, programs, map[string]string{"usr/share/git-core/templates/description": ""}), gitImageName)
+	programs := []string{"/usr/bin/git", "/usr/lib/git-core/git-remote-http", "/bin/bash"}
+	files := map[string]string{"usr/share/git-core/templates/description": ""}
+	for _, script := range []string{"git-submodule", "git-sh-setup", "git-sh-i18n"} {
+		text, err := os.ReadFile("/usr/lib/git-core/" + script)
+		if err != nil {
+			tb.Fatal(err)
+		}
+		files["usr/lib/git-core/"+script] = string(text)
+	}
+	image := Debian(tb, programs, files)
+	Load(tb, image, "docker.io/alpine/git:v2.49.1")
+	Load(tb, image, "docker.io/library/buildpack-deps:scm")
 }
 
 // Debian builds a stand-in for a public image, because the test cluster cannot download images. The image contains busybox, the

@@ -8,12 +8,14 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
@@ -29,8 +31,8 @@ func New(streams command.Streams) *cobra.Command {
 		Use:   "init [LANGUAGE]",
 		Short: "write a pipeline that tests this repository",
 		Long: "millrace init writes " + target + ", which runs the repository's tests for each pull request and push, and with millrace run. " +
-			"It needs no cluster, and overwrites nothing.\n\n" +
-			"LANGUAGE is " + listLanguages() + ". Without it, the files in the repository's root decide.",
+			"The file has a task for each project in the repository. The command needs no cluster, and overwrites nothing.\n\n" +
+			"LANGUAGE leaves out the projects of other languages. It is " + listLanguages() + ". With script, the only task runs test.sh.",
 		Example:   "  millrace init\n  millrace init npm",
 		Args:      cobra.MaximumNArgs(1),
 		ValidArgs: languageNames(),
@@ -59,21 +61,28 @@ func findRepository(ctx context.Context) repository {
 
 func (r repository) path(name string) string { return filepath.Join(r.root, name) }
 
-func (r repository) has(name string) bool { return worktree.Exists(r.path(name)) }
-
 func (r repository) initialize(streams command.Streams, args []string) error {
 	if file := r.tektonFile(); file != "" {
 		return fmt.Errorf("%s exists, so nothing was written; run it with millrace run, or move it away and use millrace init again", file)
 	}
-	chosen, err := r.chooseLanguage(args)
-	if err != nil {
-		return command.UsageError{Err: err}
+	language := strings.ToLower(strings.Join(args, ""))
+	if len(args) > 0 && !slices.Contains(languageNames(), language) {
+		return command.UsageError{Err: fmt.Errorf("there is no starter for %q; name %s, or nothing to test every project", args[0], listLanguages())}
 	}
-	if err := writeNew(r.path(target), chosen.starter()); err != nil {
+	files, err := scan(r.root)
+	if err != nil {
 		return err
 	}
-	streams.Printf("Wrote %s, which runs %s\n", r.path(target), chosen.runs)
-	for _, note := range r.notes(chosen, len(args) > 0) {
+	root := directory{files, "."}
+	tasks, notes := files.survey().choose(root, language)
+	if err := writeNew(r.path(target), []byte(pipeline(root, r.defaultBranch, tasks))); err != nil {
+		return err
+	}
+	streams.Printf("Wrote %s\n", r.path(target))
+	for _, t := range tasks {
+		streams.Printf("  Task %s %s\n", t.name, t.summary)
+	}
+	for _, note := range append(notes, repositoryNotes(root)...) {
 		streams.Println(note)
 	}
 	if !r.isGit {
@@ -98,34 +107,80 @@ func (r repository) tektonFile() (found string) {
 	return found
 }
 
-// notes says what the user must change in the new file, or may want to read.
-func (r repository) notes(chosen language, named bool) (notes []string) {
-	if len(chosen.markers) == 0 && !named {
-		notes = append(notes, "The repository's root has no file of a known language. For another starter, delete the file, and name one: "+
-			"millrace init LANGUAGE, with "+listLanguages()+".")
-	}
-	if len(chosen.markers) == 0 && !r.has("test.sh") {
-		notes = append(notes, `Write your test commands in test.sh, and give the task "test" an image that has your tools.`)
-	}
-	if len(chosen.markers) > 0 {
-		notes = append(notes, `The task "test" has an image with a recent version of your tools. Change its tag if your project needs another.`)
-	}
-	if len(chosen.markers) > 0 && !slices.ContainsFunc(chosen.markers, r.has) {
-		notes = append(notes, fmt.Sprintf(`The repository's root has no %s. Add the project's directory to the command cd in the task "test".`,
-			chosen.markers[0]))
-	}
-	for _, lockFile := range chosen.otherTools {
-		if r.has(lockFile) {
-			notes = append(notes, fmt.Sprintf(`The task "test" does not read %s. To use that file, change the task's commands.`, lockFile))
+// choose returns the tasks for a language, or for all if it is empty. Its notes name everything that no task tests.
+func (s survey) choose(root directory, language string) (tasks []task, notes []string) {
+	var chosen []*project
+	var others, withoutTests []string
+	for _, p := range s.projects {
+		marker := path.Join(p.path, p.matching(p.tool.markers...)[0])
+		switch {
+		case language != "" && p.tool.language != language:
+			others = append(others, marker)
+		case len(p.tests) == 0:
+			withoutTests = append(withoutTests, marker)
+		default:
+			chosen = append(chosen, p)
 		}
 	}
-	if !slices.Contains([]string{"", "main", "master"}, r.defaultBranch) {
-		notes = append(notes, fmt.Sprintf("Add your default branch %q to the annotation on-target-branch. Otherwise no check starts for it.", r.defaultBranch))
+	if len(chosen) == 0 {
+		if p := s.firstOf(root, language); p != nil {
+			chosen, withoutTests = []*project{p}, slices.Delete(withoutTests, 0, min(1, len(withoutTests)))
+			notes = append(notes, "No file looks like a test. The task fails until a test runs.")
+		}
 	}
-	if workflows, _ := os.ReadDir(r.path(".github/workflows")); len(workflows) > 0 {
+	if tasks = tasksFor(chosen); len(tasks) == 0 {
+		tasks = []task{scriptTask()}
+		if !root.has("test.sh") {
+			notes = append(notes, `Write your test commands in test.sh, and give the step "test" an image that has your tools.`)
+		}
+	} else if root.has("test.sh") {
+		notes = append(notes, "No task runs test.sh. To run only that script, delete the file, and type: millrace init script")
+	}
+	leftOut := func(what string, names []string) {
+		if len(names) > 0 {
+			notes = append(notes, "No task tests "+what+": "+strings.Join(names, ", "))
+		}
+	}
+	leftOut("these projects of other languages", others)
+	leftOut("these projects, which have no tests", withoutTests)
+	leftOut("the projects in these directories, which hold test data or other people's code", s.foreign)
+	if len(chosen) > 0 && len(s.strays) > 0 {
+		leftOut("these files, which are in no project", []string{collect.List(s.strays)})
+	}
+	return tasks, notes
+}
+
+// firstOf returns the project to test in a repository that has no tests yet, or nil to run test.sh. A named language need not have a project yet.
+func (s survey) firstOf(root directory, language string) *project {
+	if language == scriptLanguage || language == "" && root.has("test.sh") {
+		return nil
+	}
+	for _, p := range s.projects {
+		if language == "" || p.tool.language == language {
+			return p
+		}
+	}
+	for _, t := range slices.Backward(tools()) { // a language's last tool is its plainest
+		if t.language == language {
+			return &project{directory: root, tool: t}
+		}
+	}
+	return nil
+}
+
+func repositoryNotes(root directory) (notes []string) {
+	if strings.Contains(root.read(".gitattributes"), "filter=lfs") {
+		notes = append(notes, `The step "checkout" does not download files from Git LFS. If the tests need them, give it an image with git-lfs.`)
+	}
+	if root.has(".github/workflows/*") {
 		notes = append(notes, "Millrace does not run the files in .github/workflows. To port them, "+lint.SeeWorkflowGuide+".")
 	}
 	return notes
+}
+
+func listLanguages() string {
+	names := languageNames()
+	return strings.Join(names[:len(names)-1], ", ") + " or " + names[len(names)-1]
 }
 
 // writeNew fails if the file exists.

@@ -1,0 +1,185 @@
+package initrepo
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// nodeTestRan matches the summaries of Jest, Vitest, Mocha, Node.js, AVA, Jasmine, Karma, Playwright, uvu and TAP.
+const nodeTestRan = `[1-9][0-9]* (tests? )?(pass|spec)|[Pp]ass(ed:)? +[1-9]|Executed [1-9]|\bok [1-9]`
+
+// A packageFile is a package.json.
+type packageFile struct {
+	Scripts        map[string]any  `json:"scripts"`
+	PackageManager string          `json:"packageManager"`
+	Workspaces     json.RawMessage `json:"workspaces"` // a list, or an object with the list "packages"
+}
+
+func readPackage(d directory) (file packageFile, err error) {
+	err = d.decode("package.json", &file)
+	return file, err
+}
+
+// hasScript ignores the script "test" that npm init writes, which only fails.
+func (f packageFile) hasScript(name string) bool {
+	command, _ := f.Scripts[name].(string)
+	return command != "" && !strings.Contains(command, "no test specified")
+}
+
+var isJavaScriptTest = namedLikeTest(".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx")
+
+// isNodeTest also accepts a package.json that has tests or cannot be read.
+func isNodeTest(d directory, file string) bool {
+	if path.Base(file) != "package.json" {
+		return isJavaScriptTest(d, file)
+	}
+	manifest, err := readPackage(directory{d.tree, path.Join(d.path, path.Dir(file))})
+	return err != nil || manifest.hasScript("test")
+}
+
+// usesPackageManager follows the field packageManager, or else the lock files. If npm's is among them, npm wins.
+func usesPackageManager(name string, files ...string) func(directory) bool {
+	return func(d directory) bool {
+		if manifest, _ := readPackage(d); manifest.PackageManager != "" {
+			return strings.HasPrefix(manifest.PackageManager, name+"@")
+		}
+		return d.has(files...) && !d.has("package-lock.json")
+	}
+}
+
+func workspacePatterns(d directory) []string {
+	var list struct{ Packages []string }
+	manifest, _ := readPackage(d) // the commands report an error
+	if d.has("pnpm-workspace.yaml") {
+		_ = yaml.Unmarshal([]byte(d.read("pnpm-workspace.yaml")), &list) // pnpm reports an error
+	} else if json.Unmarshal(manifest.Workspaces, &list.Packages) != nil {
+		_ = json.Unmarshal(manifest.Workspaces, &list) // most packages have neither form
+	}
+	return list.Packages
+}
+
+func nodeCovers(workspace, member directory) bool {
+	return matchesGlobs(workspacePatterns(workspace), workspace.relative(member.path))
+}
+
+// nodeTag returns a pinned version, or else the newest line with long-term support that the field "engines" allows.
+func nodeTag(p *project) string {
+	const release = `v?(\d+(?:\.\d+){0,2})`
+	pinned := cmp.Or(p.pinnedVersion("node|nodejs", release, ".nvmrc", ".node-version"), p.inherit(`(?m)^lts/([a-z]+)`, ".nvmrc"),
+		p.find(`"volta"\s*:\s*{[^}]*"node"\s*:\s*"`+release, "package.json"))
+	if pinned != "" {
+		return pinned
+	}
+	newest := 0
+	for alternative := range strings.SplitSeq(p.find(`"engines"\s*:\s*{[^}]*"node"\s*:\s*"([^"]*)`, "package.json"), "||") {
+		match := regexp.MustCompile(`([<>]?=?)\s*v?(\d+)(\.[1-9])?[\w.*]*\s*$`).FindStringSubmatch(alternative)
+		if match == nil || strings.HasPrefix(match[1], ">") {
+			return "lts"
+		}
+		major, _ := strconv.Atoi(match[2])
+		if match[1] == "<" && match[3] == "" {
+			major = (major - 1) &^ 1 // the even lines have long-term support
+		}
+		newest = max(newest, major)
+	}
+	return strconv.Itoa(newest)
+}
+
+// nodeScript runs the script "test" of the project, and those of its members with the command each. Either may be all that there is.
+func nodeScript(p *project, each string, install ...string) (script, error) {
+	manifest, err := readPackage(p.directory)
+	if err != nil {
+		return script{}, err
+	}
+	var tests []string
+	if manifest.hasScript("test") {
+		tests = append(tests, p.tool.name+" test")
+	} else if untested := p.testsWithoutScript(); untested != "" {
+		return script{}, fmt.Errorf(`no script "test" in a package.json runs %s`, untested)
+	}
+	if len(workspacePatterns(p.directory)) > 0 {
+		tests = append(tests, each)
+	}
+	if len(tests) == 0 {
+		return script{}, errors.New(`package.json has no script "test"`)
+	}
+	if manifest.hasScript("build") {
+		install = append(install, p.tool.name+" run build")
+	}
+	s := script{setup: install, test: tests[0], ran: nodeTestRan}
+	if len(tests) > 1 {
+		s.test = "(" + strings.Join(tests, " && ") + ")"
+	}
+	return s, nil
+}
+
+// testsWithoutScript returns a test file that is in no member with a script "test", or "".
+func (p *project) testsWithoutScript() string {
+	for _, file := range p.tests {
+		isTested := slices.ContainsFunc(p.members, func(member directory) bool {
+			return strings.HasPrefix(file, p.relative(member.path)+"/") && isNodeTest(member, "package.json")
+		})
+		if !isTested && testFile.MatchString(file) {
+			return path.Join(p.path, file)
+		}
+	}
+	return ""
+}
+
+func npmCommands(p *project) (script, error) {
+	install := "npm install"
+	if p.has("package-lock.json", "npm-shrinkwrap.json") {
+		install = "npm ci"
+	}
+	return nodeScript(p, "npm test --workspaces --if-present", install)
+}
+
+// managerVersion returns the version in the field packageManager, or "".
+func managerVersion(p *project) string {
+	return p.find(`"packageManager"\s*:\s*"\w+@(\d+(?:\.\d+)*(?:-[\w.]+)?)`, "package.json")
+}
+
+// installManager installs a package manager from npm. The image has neither pnpm nor Corepack, and has Yarn only before Node.js 26.
+func installManager(name string) string {
+	return "npm install --global --prefix ~/.local --loglevel error " + name + "; PATH=~/.local/bin:$PATH"
+}
+
+func pnpmCommands(p *project) (script, error) {
+	writerOfLock := map[string]string{"5": "7", "6": "8", "9": "10"}[p.find(`lockfileVersion: '?(\d+)`, "pnpm-lock.yaml")]
+	install := "pnpm install"
+	if p.has("pnpm-lock.yaml") {
+		install += " --frozen-lockfile"
+	}
+	return nodeScript(p, "pnpm --recursive --if-present run test", installManager("pnpm@"+cmp.Or(managerVersion(p), writerOfLock, "latest")), install)
+}
+
+func yarnCommands(p *project) (script, error) {
+	writerOfLock := "1"
+	if format, err := strconv.Atoi(p.find(`__metadata:\s+version: (\d+)`, "yarn.lock")); err == nil {
+		writerOfLock = "4"
+		if format < 8 {
+			writerOfLock = "3"
+		}
+	}
+	version := cmp.Or(managerVersion(p), writerOfLock)
+	switch major, _, _ := strings.Cut(version, "."); major {
+	case "1": // its own command "workspaces run" fails if a member lacks the script
+		return nodeScript(p, "npm test --workspaces --if-present", installManager("yarn@"+version), "yarn install --frozen-lockfile")
+	case "2", "3": // their command "workspaces foreach" is a plugin
+		const each = `yarn workspaces list --json | grep -o '"location":"[^.][^"]*' | cut -d'"' -f4 | while read -r dir; do ` +
+			`if grep -q '"test" *:' "$dir/package.json"; then (cd "$dir" && yarn test </dev/null) || exit; fi; done`
+		return nodeScript(p, each, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
+	default:
+		const each = "yarn workspaces foreach --all --exclude . run test"
+		return nodeScript(p, each, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
+	}
+}

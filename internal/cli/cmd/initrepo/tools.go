@@ -1,0 +1,122 @@
+package initrepo
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A tool builds and tests one kind of project.
+type tool struct {
+	name     string
+	language string   // a directory holds at most one project of each language; millrace init LANGUAGE names it
+	markers  []string // the patterns for the files that mark a project's directory
+	// selects reports whether a directory with a marker is this tool's project. If it is nil, every such directory is.
+	selects func(directory) bool
+	// covers reports whether the commands in a workspace also test a directory below it. It is nil if the tool has no workspaces.
+	covers func(workspace, member directory) bool
+	// mayBeTest reports whether a file may hold tests. It errs towards yes, because a project without such a file gets no task.
+	mayBeTest func(d directory, file string) bool
+
+	image string                // an official image, without its tag
+	tag   func(*project) string // chooses the toolchain's version
+	cache string                // the value of millrace.dev/cache
+	// commands installs the dependencies and runs the tests. It is nil for a tool that millrace init can only recognize.
+	commands func(*project) (script, error)
+}
+
+// A script holds shell commands for a project's directory.
+type script struct {
+	setup []string
+	test  string
+	// ran is an extended regular expression, which a line of the output of test matches if a test has run.
+	// It is empty if test itself fails without tests.
+	ran string
+}
+
+// tools returns the table of tools. Within a language, the first row that fits a directory wins.
+func tools() []tool {
+	node := func(name string, selects func(directory) bool, commands func(*project) (script, error)) tool {
+		return tool{
+			name: name, language: "npm", markers: []string{"package.json", "pnpm-workspace.yaml"}, selects: selects, covers: nodeCovers,
+			mayBeTest: isNodeTest, image: "node", tag: nodeTag, cache: name, commands: commands,
+		}
+	}
+	python := func(name, cache string, selects func(directory) bool, commands func(*project) (script, error)) tool {
+		return tool{
+			name: name, language: "python", selects: selects, mayBeTest: namedLikeTest(".py"), image: "python", tag: pythonTag, cache: cache,
+			markers:  []string{"pyproject.toml", "setup.py", "setup.cfg", "*requirements*.txt", "requirements/*.txt", "manage.py", "Pipfile"},
+			commands: commands,
+		}
+	}
+	other := func(language, image, extensions string, markers ...string) tool {
+		return tool{
+			name: language, language: language, markers: markers, mayBeTest: namedLikeTest(strings.Fields(extensions)...), image: image,
+			covers: func(_, _ directory) bool { return true }, // the user's commands are for everything below the directory
+		}
+	}
+	return []tool{
+		{
+			name: "go", language: "go", markers: []string{"go.work", "go.mod"}, covers: goCovers, mayBeTest: isGoTest,
+			image: "golang", tag: goTag, cache: "go", commands: goCommands,
+		},
+		node("pnpm", usesPackageManager("pnpm", "pnpm-lock.yaml", "pnpm-workspace.yaml"), pnpmCommands),
+		node("yarn", usesPackageManager("yarn", "yarn.lock"), yarnCommands),
+		node("bun", usesPackageManager("bun", "bun.lock", "bun.lockb"), nil),
+		node("npm", nil, npmCommands),
+		python("uv", "pip, uv", usesUV, uvCommands),
+		python("poetry", "pip, poetry", usesPoetry, poetryCommands),
+		python("pdm", "", func(d directory) bool { return d.has("pdm.lock") }, nil),
+		python("pipenv", "", func(d directory) bool { return d.has("Pipfile") && !d.has("requirements.txt") }, nil),
+		python("pip", "pip", isPythonProject, pipCommands),
+		{
+			name: "cargo", language: "cargo", markers: []string{"Cargo.toml"}, covers: cargoCovers, mayBeTest: isRustTest,
+			image: "rust", tag: rustTag, cache: "cargo", commands: cargoCommands,
+		},
+		{
+			name: "maven", language: "maven", markers: []string{"pom.xml"}, covers: mavenCovers, mayBeTest: isJVMTest,
+			image: "maven", tag: mavenTag, cache: "maven", commands: mavenCommands,
+		},
+		{
+			name: "gradle", language: "gradle", markers: []string{gradleSettings, "build.gradle", "build.gradle.kts"}, covers: gradleCovers,
+			mayBeTest: isJVMTest, image: "gradle", tag: gradleTag, cache: "gradle", commands: gradleCommands,
+		},
+		other("ruby", "ruby", ".rb", "Gemfile", "*.gemspec"),
+		other("php", "composer", ".php", "composer.json"),
+		other("elixir", "elixir", ".exs", "mix.exs"),
+		other("erlang", "erlang", ".erl", "rebar.config"),
+		other("dart", "dart", ".dart", "pubspec.yaml"),
+		other("swift", "swift", ".swift", "Package.swift"),
+		other("haskell", "haskell", ".hs", "*.cabal", "stack.yaml"),
+		other("clojure", "clojure", ".clj .cljc .cljs", "project.clj", "deps.edn"),
+		other("perl", "perl", ".t", "Makefile.PL", "Build.PL", "cpanfile"),
+		other("julia", "julia", ".jl", "Project.toml"),
+		other("r", "r-base", ".R", "DESCRIPTION"),
+		other("c", "gcc", ".c .cc .cpp .cxx", "CMakeLists.txt", "meson.build", "configure.ac"),
+		other("dotnet", "", ".cs .fs", "*.sln", "*.slnx", "*.csproj", "*.fsproj"),
+		other("sbt", "", ".scala", "build.sbt"),
+		other("deno", "", ".ts .js", "deno.json", "deno.jsonc"),
+		other("zig", "", ".zig", "build.zig"),
+		other("ocaml", "", ".ml", "dune-project"),
+	}
+}
+
+// languageNames returns the values of the argument LANGUAGE.
+func languageNames() (names []string) {
+	for _, t := range tools() {
+		if t.commands != nil && !slices.Contains(names, t.language) {
+			names = append(names, t.language)
+		}
+	}
+	return append(names, scriptLanguage)
+}
+
+var testWord = regexp.MustCompile(`(?i)test|spec|\.t$`)
+
+// namedLikeTest accepts a source file that has the word "test" or "spec" anywhere in its path.
+func namedLikeTest(extensions ...string) func(directory, string) bool {
+	return func(_ directory, file string) bool {
+		return slices.Contains(extensions, path.Ext(file)) && testWord.MatchString(file)
+	}
+}
