@@ -137,7 +137,7 @@ func (t transfer) fill(ctx context.Context, job cachespec.Job, digest string) (s
 	return state, err, discardErr
 }
 
-// saveCaches waits for the steps, and saves the caches if all steps have succeeded.
+// saveCaches waits for the steps, and saves the caches. After a failed step, it saves only those whose tool checks its entries.
 func (t transfer) saveCaches(ctx context.Context) (string, error) {
 	scanner := startSecretScanner(ctx, t.maskCommand)
 	defer scanner.stop()
@@ -161,7 +161,8 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 			t.noteOutcome(&before.Report, start, problem, oldSources)
 			return before.Report, nil
 		}
-		if err == nil && (failed || job.ReadOnly || !before.Usable || job.Chosen && !hasFiles(c.Dir)) { // a task need not run the tool
+		isSpoiled := failed && (before.Report.Full || ctx.Err() != nil || !buildtools.SurvivesFailure(job.Name, job.Chosen))
+		if err == nil && (isSpoiled || job.ReadOnly || !before.Usable || job.Chosen && !hasFiles(c.Dir)) { // a task need not run the tool
 			return before.Report, nil
 		}
 		var saved layers.CacheState

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"testing"
 
 	"millrace/test/util/filetest"
@@ -38,4 +39,17 @@ func TestNamedToolSavesOnlySafeFilesForAnyUser(t *testing.T) {
 	next := named(digest)
 	require.Equal(t, next.build(t, "true").Digest, "") // nothing has changed
 	require.Equal(t, filetest.Shell(t, next.files(), "stat -c %a http-v2 http-v2/a | xargs"), "777 666\n")
+}
+
+func TestFailedTaskSavesOnlyTheCacheOfAToolThatChecksIt(t *testing.T) {
+	repository := openRegistry(t)
+	for _, test := range []struct {
+		name          string
+		chosen, saves bool
+	}{{"pip", true, true}, {"maven", true, false}, {"pip", false, false}} {
+		p := newCachePod(t, repository, "")
+		p.job.Name, p.job.Chosen = test.name, test.chosen
+		require.NoError(t, os.Rename(p.dir+"/out", p.dir+"/out.err"))
+		require.Equal(t, p.build(t, "w http-v2/a 1").Digest != "", test.saves)
+	}
 }

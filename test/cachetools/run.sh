@@ -5,11 +5,13 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 
 tools=$PWD/.build/cache-tools
-packages='ccache=4 gradle=9 maven=3.9 nodejs=26 pip>=26.2 rust'
+packages='ccache=4 gradle=9 maven=3.9 nodejs=26 pip>=26.2 poetry rust uv'
 if [ "$(cat "$tools/packages" 2>/dev/null)" != "$packages" ]; then
   client=$(type -P micromamba || type -P mamba || type -P conda) || die "the build tools come from conda-forge; install micromamba"
   rm -rf "$tools"
   "$client" create --quiet --yes --prefix "$tools" --override-channels --channel conda-forge $packages
+  PATH=$tools/bin:$PATH npm install --global --prefix "$tools" --loglevel error pnpm@12 @yarnpkg/cli-dist@4
+  PATH=$tools/bin:$PATH npm install --global --prefix "$tools/classic" --loglevel error yarn@1
   echo "$packages" >"$tools/packages"
 fi
 # conda-forge has no Maven plugins.

@@ -24,7 +24,7 @@ type edit struct {
 
 // A tool has the edits for one row of the table.
 type tool struct {
-	directories string // the tool's entries in release 0.7.0
+	directories string // the tool's entries in release 0.7.0, if it had any
 	edits       []edit
 }
 
@@ -74,6 +74,10 @@ func tools() map[string]tool {
 			{name: "new_version", hiddenBy: pip},
 			{name: "replaced_release", failure: "got 2|DO NOT MATCH THE HASHES"},
 		}},
+		"pnpm":   {"", []edit{{name: "new_version"}, {name: "replaced_release"}, {name: "edited_package"}}},
+		"yarn":   {"", []edit{{name: "new_version"}, {name: "replaced_release", hidden: true}, {name: "classic_new_version"}, {name: "classic_replaced_release"}}},
+		"uv":     {"", []edit{{name: "new_version", hiddenBy: "uv=/root/.cache/uv"}, {name: "replaced_release", failure: "got 2|Hash mismatch"}, {name: "edited_package"}}},
+		"poetry": {"", []edit{{name: "new_version", hiddenBy: "poetry=/root/.cache/pypoetry"}, {name: "replaced_release"}}},
 		"cargo": {cargo, []edit{
 			{name: "old_sources", hiddenBy: cargo + ", target=/src/target"},
 			{name: "removed_patch", hiddenBy: cargo, onlyName: true},
@@ -129,7 +133,7 @@ func checkReuse(t *testing.T, b *builder, name string, tool tool) {
 	check(task{entries: name, user: otherUser, home: noHome}, task{entries: name, user: otherUser + 1, home: homeInWorkspace}, root)
 	if directories := (task{entries: tool.directories}); name == "pip" { // the name also covers the directory of pip before 23.3
 		check(directories, directories)
-	} else {
+	} else if tool.directories != "" {
 		check(directories, directories, other)
 	}
 }
@@ -150,7 +154,7 @@ func checkEdit(t *testing.T, b *builder, name string, tool tool, e edit) {
 	check("with an empty cache", task{entries: name}, nil, false)
 	checkWarm("as root", task{entries: name}, e.hidden)
 	checkWarm("as another user", task{entries: name, user: otherUser, home: readOnlyHome}, e.hidden)
-	if !e.onlyName {
+	if !e.onlyName && tool.directories != "" {
 		checkWarm("with the directories as entries", task{entries: tool.directories}, e.hidden)
 	}
 	if e.hiddenBy != "" {

@@ -55,7 +55,7 @@ spec:
 }
 
 // Under the Pod Security level restricted, two users without a home directory share the caches of named tools. The steps stand in for
-// the tools, which test/cachetools runs.
+// the tools, which test/cachetools runs. The first task fails, and still fills the caches.
 func (s registrySpace) toolNamesWorkForAnyUser(cli string) {
 	s.must("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce=restricted")
 	s.must("create", "configmap", "options", "--from-literal=maven=-Xmx1g")
@@ -82,14 +82,15 @@ spec:
         echo other >>$GOCACHE/00/log
         cd $GRADLE_USER_HOME/caches/modules-2
         echo $GOFLAGS $MAVEN_OPTS, $(cat $GOCACHE/00/log), $(cat log), $(cat metadata-2/log) >$(results.out.path)
+        [ ` + name + ` != cold ]
 `
 	}
 	const settings = "-race -Dmaven.repo.local=/tekton/caches/maven -Xmx1g, "
-	for _, run := range [][2]string{{"cold", "cold other, cold, cold"}, {"warm", "cold other warm other, cold warm, warm"}} {
-		s.create(manifest(run[0], "go, gradle, maven"))
-		s.completes("taskrun/"+run[0], "", "Succeeded")
-		s.wantOut(run[0], settings+run[1])
-	}
+	s.create(manifest("cold", "go, gradle, maven"))
+	s.completes("taskrun/cold", "", "StepFailed")
+	s.create(manifest("warm", "go, gradle, maven"))
+	s.completes("taskrun/warm", "", "Succeeded")
+	s.wantOut("warm", settings+"cold other warm other, cold warm, warm")
 	summary := s.cliOutput(cli, 0, "describe", "warm")
 	if s.expectParts(summary, "Cache go-build of warm: hit", "Cache gradle of warm: hit"); strings.Contains(summary, "not saved") {
 		s.t.Errorf("the summary has a warning:\n%s", summary)

@@ -128,6 +128,26 @@ func pointNpm(s Step, dir string) error {
 	return errors.Join(link(dir, s.ownHome("npm"), "_cacache"), setNpmConfig("cache", s.ownHome("npm")))
 }
 
+// pointPnpm makes pnpm copy the packages, because through a link an edit of an installed file would change the cache. It also turns off
+// the reuse of install scripts' outputs, which may suit only one image. pnpm 11 has changed its variables' prefix.
+func pointPnpm(_ Step, dir string) (err error) {
+	for key, value := range map[string]string{"store_dir": dir, "package_import_method": "clone-or-copy", "side_effects_cache": "false"} {
+		err = errors.Join(err, setNpmConfig(key, value), os.Setenv("pnpm_config_"+key, value))
+	}
+	return err
+}
+
+// pointYarn covers both of Yarn's places. From version 2, it keeps packages in its global folder, beside lists of versions.
+func pointYarn(s Step, dir string) error {
+	home := s.ownHome("yarn")
+	return errors.Join(link(dir, home, "cache"), os.Setenv("YARN_GLOBAL_FOLDER", home), os.Setenv("YARN_CACHE_FOLDER", dir))
+}
+
+// pointUV makes uv copy the packages, for the same reason as pnpm.
+func pointUV(_ Step, dir string) error {
+	return errors.Join(os.Setenv("UV_CACHE_DIR", dir), os.Setenv("UV_LINK_MODE", "copy"))
+}
+
 func pointCargo(s Step, dir string) error {
 	return toolHome{
 		tool: "cargo", variable: "CARGO_HOME", userHome: os.Getenv("HOME"), cache: "registry",

@@ -56,6 +56,42 @@ func remove(names ...string) func(string) error {
 	}
 }
 
+// keepOnly removes everything but the files and directories that match one of the patterns.
+func keepOnly(patterns ...string) func(string) error {
+	return func(dir string) error {
+		entries, err := os.ReadDir(dir)
+		for _, entry := range entries {
+			file, isKept := filepath.Join(dir, entry.Name()), false
+			var below []string
+			for _, pattern := range patterns {
+				first, rest, isDeeper := strings.Cut(pattern, "/")
+				if matches, _ := filepath.Match(first, entry.Name()); matches && isDeeper {
+					below = append(below, rest)
+				} else if matches {
+					isKept = true
+				}
+			}
+			if len(below) > 0 && entry.IsDir() {
+				err = errors.Join(err, keepOnly(below...)(file))
+			} else if !isKept {
+				err = errors.Join(err, os.RemoveAll(file))
+			}
+		}
+		return err
+	}
+}
+
+// sweepPoetry keeps only the wheels that Poetry has downloaded. It keeps a wheel that it has built beside the source archive.
+func sweepPoetry(dir string) error {
+	if err := keepOnly("artifacts")(dir); err != nil {
+		return err
+	}
+	return removeFiles(filepath.Join(dir, "artifacts"), func(file string) bool {
+		beside, _ := os.ReadDir(filepath.Dir(file))
+		return filepath.Ext(file) == ".whl" && len(beside) > 1
+	})
+}
+
 // removeFiles removes each file below dir for which unsafe returns true. A missing dir has no files.
 func removeFiles(dir string, unsafe func(file string) bool) error {
 	return filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {

@@ -35,6 +35,8 @@ type Tool struct {
 // A Cache is one directory of a tool.
 type Cache struct {
 	Name string
+	// checked says that the tool verifies each entry before it stores or uses it. A failed build then cannot leave one that fails the next build.
+	checked bool
 
 	usual string // where the tool keeps it by default, relative to the home directory
 	// With one of the variables, a step chooses a directory of its own. The tool keeps the cache at the path below in it.
@@ -57,30 +59,46 @@ func Tools() []Tool {
 			sweep: remove("src"), // Cargo does not check the sources that it has unpacked, and a build can edit them
 		}}},
 		{Name: "ccache", configure: configureCcache, Caches: []Cache{{
-			Name: "ccache", usual: ".cache/ccache", point: variable("CCACHE_DIR"), variables: []string{"CCACHE_DIR"},
+			Name: "ccache", checked: true, usual: ".cache/ccache", point: variable("CCACHE_DIR"), variables: []string{"CCACHE_DIR"},
 			sweep: remove("ccache.conf"), // "ccache --set-config" would outlive its commit
 		}}},
 		{Name: "go", Caches: []Cache{{
-			Name: "go-build", usual: ".cache/go-build", point: variable("GOCACHE"), variables: []string{"GOCACHE"},
+			Name: "go-build", checked: true, usual: ".cache/go-build", point: variable("GOCACHE"), variables: []string{"GOCACHE"},
 			sweep: sweepGoBuild, recognize: has("README", "00", "ff"),
 		}, {
-			Name: "go-mod", usual: "go/pkg/mod", point: pointGoModules, variables: []string{"GOMODCACHE"}, parent: "GOPATH",
+			Name: "go-mod", checked: true, usual: "go/pkg/mod", point: pointGoModules, variables: []string{"GOMODCACHE"}, parent: "GOPATH",
 			sweep: remove("cache/vcs"), // these clones keep a tag that has moved
 		}}},
 		{Name: "gradle", Caches: []Cache{{
-			Name: "gradle", usual: ".gradle/caches/modules-2", point: pointGradle, variables: []string{"GRADLE_USER_HOME"}, below: "caches/modules-2",
+			Name: "gradle", checked: true, usual: ".gradle/caches/modules-2", point: pointGradle, variables: []string{"GRADLE_USER_HOME"}, below: "caches/modules-2",
 			sweep: sweepGradle, recognize: has("files-2.1"),
 		}}},
 		{Name: "maven", configure: configureMaven, Caches: []Cache{{
 			Name: "maven", usual: ".m2/repository", point: pointMaven, sweep: sweepMaven, recognize: isMavenRepository,
 		}}},
 		{Name: "npm", configure: configureNpm, Caches: []Cache{{
-			Name: "npm", usual: ".npm/_cacache", point: pointNpm, variables: []string{"npm_config_cache", "NPM_CONFIG_CACHE"}, below: "_cacache",
+			Name: "npm", checked: true, usual: ".npm/_cacache", point: pointNpm, variables: []string{"npm_config_cache", "NPM_CONFIG_CACHE"}, below: "_cacache",
 			sweep: sweepNpm, recognize: has("index-v5"),
 		}}},
 		{Name: "pip", configure: configurePip, Caches: []Cache{{
-			Name: "pip", usual: ".cache/pip", point: variable("PIP_CACHE_DIR"), variables: []string{"PIP_CACHE_DIR"},
+			Name: "pip", checked: true, usual: ".cache/pip", point: variable("PIP_CACHE_DIR"), variables: []string{"PIP_CACHE_DIR"},
 			sweep: remove("wheels", "selfcheck"), // pip keeps the wheel of a source archive whose content has changed
+		}}},
+		{Name: "pnpm", Caches: []Cache{{
+			Name: "pnpm", checked: true, usual: ".local/share/pnpm/store", point: pointPnpm, variables: []string{"pnpm_config_store_dir", "npm_config_store_dir"},
+			sweep: keepOnly("v*/files", "v*/index*"),
+		}}},
+		{Name: "poetry", Caches: []Cache{{
+			Name: "poetry", checked: true, usual: ".cache/pypoetry", point: variable("POETRY_CACHE_DIR"), variables: []string{"POETRY_CACHE_DIR"},
+			sweep: sweepPoetry,
+		}}},
+		{Name: "uv", Caches: []Cache{{
+			Name: "uv", checked: true, usual: ".cache/uv", point: pointUV, variables: []string{"UV_CACHE_DIR"},
+			sweep: keepOnly("archive-v*", "wheels-v*"), // the rest holds lists of versions, built wheels and environments
+		}}},
+		{Name: "yarn", Caches: []Cache{{
+			Name: "yarn", checked: true, usual: ".cache/yarn", point: pointYarn, variables: []string{"YARN_CACHE_FOLDER"},
+			sweep: keepOnly("v[0-9]*", "*.zip"), // the packages of Yarn 1, and those of later versions
 		}}},
 	}
 }
@@ -92,6 +110,13 @@ func Find(name string) (Tool, bool) {
 		return tools[i], true
 	}
 	return Tool{}, false
+}
+
+// SurvivesFailure reports whether a task may save a cache after one of its steps has failed. chosen says that the entry was a tool's name.
+func SurvivesFailure(name string, chosen bool) bool {
+	return chosen && slices.ContainsFunc(Tools(), func(t Tool) bool {
+		return slices.ContainsFunc(t.Caches, func(c Cache) bool { return c.Name == name && c.checked })
+	})
 }
 
 // Names lists the tools for a message.

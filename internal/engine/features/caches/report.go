@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/buildtools"
 	"millrace/internal/base/cachespec"
 	"millrace/internal/base/collect"
 	"millrace/internal/buildcache"
@@ -51,19 +52,34 @@ const (
 )
 
 // saveWait returns how much longer a complete pod may take to save its caches. The next task can then restore them.
-// A failed pod saves nothing, but it reports whether a cache has filled a volume.
+// A failed pod may have nothing to save, but it still reports whether a cache has filled a volume.
 func saveWait(pod *corev1.Pod, timeout time.Duration, now time.Time) time.Duration {
 	save := status.ContainerStatus(pod, layout.SaveContainer)
 	switch {
 	case save.State.Running == nil, pod.Status.Phase != corev1.PodRunning, status.IsPodBeingStopped(pod):
 		return 0
-	case !status.PodFailed(pod):
+	case !status.PodFailed(pod), slices.ContainsFunc(usesOf(pod), func(use buildcache.Use) bool { return savesAfterFailure(pod, use) }):
 		return status.FinishedAt(pod).Add(cachespec.TimeLimit(timeout) + 10*time.Second).Sub(now)
 	case status.AllStepsTerminated(pod) && slices.ContainsFunc(cacheReports(pod, usesOf(pod)), func(r cachespec.Report) bool { return r.Percent > 0 }):
 		return status.FinishedAt(pod).Add(fullReportWait).Sub(now)
 	default:
 		return 0
 	}
+}
+
+// savesAfterFailure reports whether a cache is worth keeping although a step has failed. Each step must have exited by itself, or have been skipped.
+func savesAfterFailure(pod *corev1.Pod, use buildcache.Use) bool {
+	const signalled = 128 // the lowest exit code of a command that was killed
+	wasCutShort := func(s corev1.ContainerStatus) bool {
+		t := s.State.Terminated
+		if !layout.IsStep(s.Name) || t == nil {
+			return false
+		}
+		reason := status.InternalEntry(t.Message, "Reason")
+		return t.ExitCode >= signalled || t.Reason == "OOMKilled" || reason != "" && reason != "Skipped"
+	}
+	isOrdinary := status.AllStepsTerminated(pod) && !status.IsPodBeingStopped(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, wasCutShort)
+	return isOrdinary && !use.ReadOnly && buildtools.SurvivesFailure(use.Name, use.Chosen)
 }
 
 // evictedForStorage reports whether the kubelet evicted the pod for exceeding a limit that restored files count toward.
@@ -95,30 +111,36 @@ func blameCache(pod *corev1.Pod, use buildcache.Use, r *cachespec.Report, now ti
 }
 
 // withCaches adds the reports on a complete pod's caches to the status. It also returns the entries for the record: the states that
-// the pod has saved or, if it has failed, the caches that may be the cause.
+// the pod has saved, and the caches that may have made it fail.
 func withCaches(run *crds.TaskRun, next crds.TaskRunStatus, pod *corev1.Pod, now time.Time) (_ crds.TaskRunStatus, saved []buildcache.Entry) {
 	uses := usesOf(pod)
 	reports := cacheReports(pod, uses)
 	task, seconds := cmp.Or(run.Labels[crds.LabelPipelineTask], run.Labels[crds.LabelTask]), stepSeconds(next.Steps)
+	stepFailed := slices.ContainsFunc(next.Steps, func(s crds.StepState) bool { return crds.StepFailed(s.Terminated) }) // also with onError
 	for i, use := range uses {
 		r := &reports[i]
-		if r.Digest != "" && slices.ContainsFunc(next.Steps, func(s crds.StepState) bool { return crds.StepFailed(s.Terminated) }) { // also with onError
+		var blamed []buildcache.Entry
+		if r.Hit && status.PodFailed(pod) {
+			blamed = blameCache(pod, use, r, now)
+		}
+		switch saved = append(saved, blamed...); {
+		case r.Digest == "":
+		case !stepFailed && !status.PodFailed(pod):
+			saved = append(saved, use.Saved(*r, task, seconds, now))
+		case len(blamed) == 0 && savesAfterFailure(pod, use):
+			saved = append(saved, use.Saved(*r, task, 0, now)) // the steps may have stopped early, so their time says nothing
+		default:
 			r.Digest = ""
 			r.Warn("not saved: a step failed; make it succeed, or move it to a task without the cache")
-		} else if r.Digest != "" && !status.PodFailed(pod) {
-			saved = append(saved, use.Saved(*r, task, seconds, now))
 		}
 		r.Warn(ignoredByStep(pod, use.Name))
 		if !r.Hit {
 			continue
 		}
-		if status.PodFailed(pod) {
-			saved = append(saved, blameCache(pod, use, r, now)...)
-		}
 		const precision = 2 // step times have whole seconds
 		base := use.Found(*r)
 		r.From = base.Scope.String()
-		if base.ColdTask == task && r.Seconds > max(0, base.ColdSeconds-seconds)+precision {
+		if base.ColdTask == task && base.ColdSeconds > 0 && r.Seconds > max(0, base.ColdSeconds-seconds)+precision {
 			r.Note = fmt.Sprintf("it costs more than it saves: the steps took %.0fs, and %.0fs when it was empty", seconds, base.ColdSeconds)
 		}
 	}
