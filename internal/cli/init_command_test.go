@@ -3,7 +3,6 @@ package cli
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -24,37 +23,47 @@ func (p testProject) initialize(wantCode int, args ...string) string {
 }
 
 func TestEachStarterPassesLintAndRunsWithoutARemote(t *testing.T) {
-	testTask := regexp.MustCompile(`(?s)    - name: test\n.*?\n\n`)
-	rest := map[string]bool{}
-	for marker, want := range map[string][]string{
-		"go.mod": {"cache: go", "go test"}, "package.json": {"cache: npm", "npm test"}, "pom.xml": {"cache: maven", "mvn "},
-		"pyproject.toml": {"cache: pip", "pytest"}, "setup.py": {"pytest"}, "requirements.txt": {"pytest"},
-		"Cargo.toml": {"cache: cargo", "cargo test"}, "test.sh": {"sh -e test.sh"},
+	for markers, want := range map[string][]string{
+		"go.mod": {"cache: go", "go test"}, "package.json": {"cache: npm", "npm test"}, "package.json yarn.lock": {"cache: yarn", "yarn test"},
+		"package.json pnpm-lock.yaml": {"cache: pnpm", "pnpm test"}, "pom.xml": {"cache: maven", "mvn "}, "build.gradle": {"cache: gradle", "gradle "},
+		"setup.py": {"cache: pip", "pytest"}, "pyproject.toml uv.lock": {"cache: pip, uv"}, "pyproject.toml poetry.lock": {"cache: pip, poetry"},
+		"Cargo.toml": {"cache: cargo", "cargo test"}, "Gemfile": {"exit 1"}, "test.sh": {"./test.sh"},
 	} {
-		t.Run(marker, func(t *testing.T) {
-			p := newTestProject(t, map[string]string{marker: "", "sub/file": ""})
+		t.Run(markers, func(t *testing.T) {
+			files := map[string]string{"sub/file": ""}
+			for marker := range strings.FieldsSeq(markers) {
+				files[marker] = map[string]string{"package.json": `{"scripts": {"test": "node --test"}}`}[marker]
+			}
+			p := newTestProject(t, files)
 			t.Chdir("sub")
-			require.Contains(t, p.initialize(0), "Wrote ../.tekton/ci.yaml", "millrace run", "docs/guides/pull-requests.md")
-			file := filepath.Join(p.root, ".tekton/ci.yaml")
-			rest[testTask.ReplaceAllString(require.ReadFile(t, file), "")] = true
-			code, out, errOut := runCLI(t, nil, "lint", "--strict", file)
+			require.Contains(t, p.initialize(0), "Wrote ../.tekton/ci.yaml", "millrace run", "docs/use/init.md")
+			code, out, errOut := runCLI(t, nil, "lint", "--strict", filepath.Join(p.root, ".tekton/ci.yaml"))
 			require.Equal(t, []any{code, out + errOut}, []any{0, ""})
 			run := p.dryRun(0)
-			require.Contains(t, run, append(want, "which its clones get as commit", "value: git://millrace.invalid/0", "readOnly: true")...)
+			require.Contains(t, run, append(want, "which its clones get as commit", "- git://millrace.invalid/0", "- local-base")...)
 			require.Equal(t, strings.Contains(run, "warning"), false)
-			require.Contains(t, p.dryRun(0, "--clone-task=fetch-source"), "(-w source=..,into=repo,git=true)")
 		})
 	}
-	require.Equal(t, len(rest), 1)
 }
 
-func TestInitSaysWhichLanguageToName(t *testing.T) {
-	p := newTestProject(t, map[string]string{"go.mod": "", "package.json": ""})
-	require.Contains(t, p.initialize(exitUsage), "go.mod and package.json", "millrace init go, or millrace init npm")
-	require.Contains(t, p.initialize(exitUsage, "rust"), `no starter for "rust"; name go, npm, maven, python, cargo or script`)
+func TestStarterWithOddDirectoriesPassesLint(t *testing.T) {
+	files := map[string]string{}
+	for _, dir := range []string{"a b", "a-b", "A_B", "$(params.x)", "{{ body }}", "it's\n: #", "日本", strings.Repeat("long/", 20) + "name"} {
+		files[dir+"/go.mod"], files[dir+"/a_test.go"] = "", "func TestA"
+	}
+	p := newTestProject(t, files)
+	require.Contains(t, p.initialize(0), "Task go-a-b ", "Task go-a-b-2 ", "Task go-a-b-3 ", "Task go ")
+	code, out, errOut := runCLI(t, nil, "lint", "--strict", ".tekton")
+	require.Equal(t, []any{code, out + errOut}, []any{0, ""})
+	require.Equal(t, strings.Count(p.dryRun(0), "go test"), len(files)/2)
+}
+
+func TestInitNamesWhatALanguageLeavesOut(t *testing.T) {
+	p := newTestProject(t, map[string]string{"go.mod": "", "package.json": `{"scripts": {"test": "jest"}}`})
+	require.Contains(t, p.initialize(exitUsage, "rust"), `no starter for "rust"; name go, npm, python, cargo, maven, gradle or script`)
 	_, err := os.Stat(".tekton")
 	require.Equal(t, os.IsNotExist(err), true)
-	require.Contains(t, p.initialize(0, "npm"), "npm test")
+	require.Contains(t, p.initialize(0, "npm"), "with npm", "other languages: go.mod")
 }
 
 func TestInitOverwritesAndHidesNothing(t *testing.T) {
@@ -66,13 +75,22 @@ func TestInitOverwritesAndHidesNothing(t *testing.T) {
 }
 
 func TestInitSaysWhatToChange(t *testing.T) {
-	require.Contains(t, newTestProject(t, nil).initialize(0), "no file of a known language", "Write your test commands in test.sh")
-	p := newTestProject(t, map[string]string{"service/go.mod": ""})
-	filetest.Shell(t, ".", "git symbolic-ref HEAD refs/heads/trunk")
-	require.Contains(t, p.initialize(0, "go"), "root has no go.mod", `"trunk" to the annotation on-target-branch`)
-	p = newTestProject(t, map[string]string{"package.json": "", "yarn.lock": "", ".github/workflows/ci.yml": workflow})
-	filetest.Shell(t, ".", "git remote add origin https://example.com/me/app; git symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/develop")
-	require.Contains(t, p.initialize(0), "does not read yarn.lock", `"develop" to the annotation on-target-branch`, "docs/guides/github-actions.md")
+	require.Contains(t, newTestProject(t, nil).initialize(0), "Write your test commands in test.sh")
+	require.Contains(t, newTestProject(t, nil).initialize(0, "python"), "with pip", "The task fails until a test runs")
+	p := newTestProject(t, map[string]string{".gitattributes": "*.png filter=lfs", ".github/workflows/ci.yml": workflow})
+	require.Contains(t, p.initialize(0), "Git LFS", "docs/guides/github-actions.md")
+}
+
+func TestStarterChecksTheDefaultBranch(t *testing.T) {
+	for setUp, want := range map[string]string{
+		"git symbolic-ref HEAD refs/heads/trunk": "[trunk]",
+		"git remote add origin https://example.com/me/app; git symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/develop": "[develop]",
+	} {
+		p := newTestProject(t, nil)
+		filetest.Shell(t, ".", setUp)
+		p.initialize(0)
+		require.Contains(t, require.ReadFile(t, ".tekton/ci.yaml"), `on-target-branch: "`+want+`"`)
+	}
 }
 
 func TestLintPointsToTheGuideForAWorkflow(t *testing.T) {

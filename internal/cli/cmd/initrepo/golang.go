@@ -11,11 +11,10 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// ignoredByGo matches the paths that the pattern ./... leaves out.
-var ignoredByGo = regexp.MustCompile(`(^|/)[_.]`)
+var goTest = regexp.MustCompile(`(?m)^func (Test|Fuzz|Example)`)
 
-func isGoTest(_ directory, file string) bool {
-	return strings.HasSuffix(file, "_test.go") && !ignoredByGo.MatchString(path.Base(file))
+func isGoTest(d directory, file string) bool {
+	return strings.HasSuffix(file, "_test.go") && goTest.MatchString(d.readFile(file))
 }
 
 func goCovers(workspace, member directory) bool {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -90,7 +89,7 @@ func (r repository) initialize(streams command.Streams, args []string) error {
 	} else {
 		streams.Println("Next, test your files on a cluster: millrace run")
 	}
-	streams.Println("To check pull requests, follow docs/guides/pull-requests.md in Millrace's manual.")
+	streams.Println("For the next steps, see docs/use/init.md in Millrace's manual.")
 	return nil
 }
 
@@ -112,12 +111,11 @@ func (s survey) choose(root directory, language string) (tasks []task, notes []s
 	var chosen []*project
 	var others, withoutTests []string
 	for _, p := range s.projects {
-		marker := path.Join(p.path, p.matching(p.tool.markers...)[0])
 		switch {
 		case language != "" && p.tool.language != language:
-			others = append(others, marker)
+			others = append(others, p.marker())
 		case len(p.tests) == 0:
-			withoutTests = append(withoutTests, marker)
+			withoutTests = append(withoutTests, p.marker())
 		default:
 			chosen = append(chosen, p)
 		}

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"millrace/internal/base/collect"
 )
 
 // nodeTestRan matches the summaries of Jest, Vitest, Mocha, Node.js, AVA, Jasmine, Karma, Playwright, uvu and TAP.
@@ -101,10 +103,11 @@ func nodeScript(p *project, each string, install ...string) (script, error) {
 		return script{}, err
 	}
 	var tests []string
+	unscripted := p.packagesWithoutScript()
 	if manifest.hasScript("test") {
 		tests = append(tests, p.tool.name+" test")
-	} else if untested := p.testsWithoutScript(); untested != "" {
-		return script{}, fmt.Errorf(`no script "test" in a package.json runs %s`, untested)
+	} else if len(unscripted) > 0 {
+		return script{}, fmt.Errorf(`there are tests, but no script "test", for %s`, collect.List(unscripted))
 	}
 	if len(workspacePatterns(p.directory)) > 0 {
 		tests = append(tests, each)
@@ -119,20 +122,23 @@ func nodeScript(p *project, each string, install ...string) (script, error) {
 	if len(tests) > 1 {
 		s.test = "(" + strings.Join(tests, " && ") + ")"
 	}
+	if len(unscripted) > 0 {
+		s.note = fmt.Sprintf(`There are tests, but no script "test", for %s. Check that the script in %s runs them.`, collect.List(unscripted), p)
+	}
 	return s, nil
 }
 
-// testsWithoutScript returns a test file that is in no member with a script "test", or "".
-func (p *project) testsWithoutScript() string {
+// packagesWithoutScript returns each package.json in the project that has test files, but no script "test".
+func (p *project) packagesWithoutScript() (files []string) {
 	for _, file := range p.tests {
-		isTested := slices.ContainsFunc(p.members, func(member directory) bool {
-			return strings.HasPrefix(file, p.relative(member.path)+"/") && isNodeTest(member, "package.json")
-		})
-		if !isTested && testFile.MatchString(file) {
-			return path.Join(p.path, file)
+		parents := directory{p.tree, path.Dir(path.Join(p.path, file))}.andParents()
+		i := slices.IndexFunc(parents, func(d directory) bool { return d == p.directory || slices.Contains(p.members, d) })
+		name := path.Join(parents[i].path, "package.json")
+		if !slices.Contains(files, name) && !slices.Contains(p.tests, p.relative(name)) && (len(p.members) == 0 || testFile.MatchString(file)) {
+			files = append(files, name)
 		}
 	}
-	return ""
+	return files
 }
 
 func npmCommands(p *project) (script, error) {
@@ -171,6 +177,9 @@ func yarnCommands(p *project) (script, error) {
 		}
 	}
 	version := cmp.Or(managerVersion(p), writerOfLock)
+	if p.has(".yarn/cache/*.zip") { // the repository holds the packages
+		p.tool.cache = ""
+	}
 	switch major, _, _ := strings.Cut(version, "."); major {
 	case "1": // its own command "workspaces run" fails if a member lacks the script
 		return nodeScript(p, "npm test --workspaces --if-present", installManager("yarn@"+version), "yarn install --frozen-lockfile")

@@ -68,6 +68,10 @@ type task struct {
 	summary            string // what it runs, for the user
 }
 
+func (t task) script() []string {
+	return append([]string{"#!/bin/bash", "set -eo pipefail"}, t.commands...)
+}
+
 func pipeline(root directory, defaultBranch string, tasks []task) string {
 	branches := "main, master"
 	if !slices.Contains([]string{"", "main", "master"}, defaultBranch) {
@@ -95,7 +99,7 @@ func pipeline(root directory, defaultBranch string, tasks []task) string {
 			file.WriteString(laterSteps)
 		}
 		fmt.Fprintf(&file, "        - name: test\n          image: %s\n          script: |\n", officialImages+t.image)
-		writeScript(append([]string{"#!/bin/bash", "set -eo pipefail"}, t.commands...))
+		writeScript(t.script())
 	}
 	return file.String()
 }
@@ -148,20 +152,23 @@ func (p *project) task() task {
 	if p.path != "." {
 		t.commands = []string{"cd " + quote("./"+p.path)}
 	}
-	s, err := script{}, fmt.Errorf("millrace init has no commands for %s (%s)", p.tool.name, strings.Join(p.matching(p.tool.markers...), ", "))
+	s, err := script{}, fmt.Errorf("millrace init has no commands for %s, which %s needs", p.tool.name, p.marker())
 	if p.tool.commands != nil {
 		s, err = p.tool.commands(p)
 	}
 	if err != nil {
 		t.summary = fmt.Sprintf("FAILS until you fill it in, because %v", err)
-		advice := fmt.Sprintf("The tests in %s did not run, because %v. In %s, give this step your image and test commands.", p, err, target)
-		t.commands = append(t.commands, "echo "+quote(advice), "exit 1")
+		t.commands = append(t.commands, "echo "+quote(fmt.Sprintf("The tests in %s did not run, because %v.", p, err)),
+			"echo 'In "+target+", give this step your image and test commands.'", "exit 1")
 		return t
 	}
 	t.cache, t.commands = p.tool.cache, append(t.commands, s.setup...)
 	t.summary = fmt.Sprintf("tests %s with %s, in the image %s", p, p.tool.name, t.image)
 	if len(p.members) > 0 {
 		t.summary = fmt.Sprintf("tests the workspace in %s with %s, in the image %s", p, p.tool.name, t.image)
+	}
+	if s.note != "" {
+		t.summary += ". " + s.note
 	}
 	if s.ran == "" {
 		t.commands = append(t.commands, s.test)

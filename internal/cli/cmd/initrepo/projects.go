@@ -21,6 +21,11 @@ type project struct {
 	tests   []string   // the files that may hold its tests, relative to its directory
 }
 
+// marker returns the path of the file that shows the project, for a message.
+func (p *project) marker() string {
+	return path.Join(p.path, append(p.matching(p.tool.markers...), p.tool.markers[0])[0])
+}
+
 // A survey says what a repository holds.
 type survey struct {
 	projects []*project // parents come first

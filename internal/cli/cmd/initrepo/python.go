@@ -33,6 +33,12 @@ func readPyproject(d directory) (file pyproject, err error) {
 	return file, err
 }
 
+var pythonTest = regexp.MustCompile(`(?m)^\s*(async )?def test`)
+
+func isPythonTest(d directory, file string) bool {
+	return path.Ext(file) == ".py" && testWord.MatchString(file) && pythonTest.MatchString(d.readFile(file))
+}
+
 // partOfParent matches a directory whose requirements are those of the project above it.
 var partOfParent = regexp.MustCompile(`(?i)(^|/)(tests?|testing|requirements)(/|$)`)
 
@@ -200,7 +206,8 @@ func poetryCommands(p *project) (script, error) {
 		install += options("--extras", own.Extras) + options("--with", own.Group)
 	}
 	name := strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToLower(p.find(`(?m)^name\s*=\s*["']([\w.-]+)`, "pyproject.toml")))
-	if !p.has(name+"/*", "src/"+name+"/*", name+".py") && p.find(`(?m)^(packages)\s*=`, "pyproject.toml") == "" { // an application
+	hasPackage := name != "" && p.has(name+"/*", "src/"+name+"/*", name+".py") || p.find(`(?m)^(packages)\s*=`, "pyproject.toml") != ""
+	if !hasPackage { // Poetry cannot install an application
 		install += " --no-root"
 	}
 	s := pythonScript(p, "poetry run ", installWithPip("poetry"), install)

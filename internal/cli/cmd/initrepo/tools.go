@@ -32,7 +32,8 @@ type script struct {
 	test  string
 	// ran is an extended regular expression, which a line of the output of test matches if a test has run.
 	// It is empty if test itself fails without tests.
-	ran string
+	ran  string
+	note string // what the user should check
 }
 
 // tools returns the table of tools. Within a language, the first row that fits a directory wins.
@@ -45,7 +46,7 @@ func tools() []tool {
 	}
 	python := func(name, cache string, selects func(directory) bool, commands func(*project) (script, error)) tool {
 		return tool{
-			name: name, language: "python", selects: selects, mayBeTest: namedLikeTest(".py"), image: "python", tag: pythonTag, cache: cache,
+			name: name, language: "python", selects: selects, mayBeTest: isPythonTest, image: "python", tag: pythonTag, cache: cache,
 			markers:  []string{"pyproject.toml", "setup.py", "setup.cfg", "*requirements*.txt", "requirements/*.txt", "manage.py", "Pipfile"},
 			commands: commands,
 		}
@@ -112,9 +113,10 @@ func languageNames() (names []string) {
 	return append(names, scriptLanguage)
 }
 
-var testWord = regexp.MustCompile(`(?i)test|spec|\.t$`)
+// testWord matches "test" except in "latest", the word "spec", and Perl's extension for tests.
+var testWord = regexp.MustCompile(`(?i:(^|[^a]|[^l]a)test|(^|[^a-z])specs?([^a-z]|$))|Specs?\b|\.t$`)
 
-// namedLikeTest accepts a source file that has the word "test" or "spec" anywhere in its path.
+// namedLikeTest accepts a source file that has a testWord anywhere in its path.
 func namedLikeTest(extensions ...string) func(directory, string) bool {
 	return func(_ directory, file string) bool {
 		return slices.Contains(extensions, path.Ext(file)) && testWord.MatchString(file)
