@@ -59,6 +59,38 @@ func (c *Client) TaskRunsOf(ctx context.Context, run metav1.Object) ([]*crds.Tas
 	return List[crds.TaskRun](ctx, c.RunRequest(c.API.Get(), crds.KindTaskRun).Param("labelSelector", crds.LabelPipelineRunUID+"="+string(run.GetUID())))
 }
 
+// Descendants returns the TaskRuns and nested PipelineRuns below a run, in the order of its tasks.
+func (c *Client) Descendants(ctx context.Context, run runspec.Run) (all []runspec.Run, _ error) {
+	pipeline, ok := run.(*crds.PipelineRun)
+	if !ok {
+		return nil, nil
+	}
+	tasks, err := c.TaskRunsOf(ctx, run)
+	if err != nil {
+		return nil, err
+	}
+	byName := map[string]*crds.TaskRun{}
+	for _, task := range tasks {
+		byName[task.Name] = task
+	}
+	for _, ref := range pipeline.Status.ChildReferences {
+		if task := byName[ref.Name]; task != nil {
+			all = append(all, task)
+		} else if ref.Kind != crds.KindCustomRun {
+			child, err := c.GetRun(ctx, ref.Kind, ref.Name)
+			if err != nil {
+				return nil, err
+			}
+			below, err := c.Descendants(ctx, child)
+			if err != nil {
+				return nil, err
+			}
+			all = append(append(all, child), below...)
+		}
+	}
+	return all, nil
+}
+
 // CreateRun returns the run as the server stored it. It works even if ctx is cancelled, because only the response has the generated name.
 func (c *Client) CreateRun(ctx context.Context, run metav1.Object) (runspec.Run, error) {
 	return c.sendRun(context.WithoutCancel(ctx), withJSON(c.API.Post(), run), runspec.Kind(run))

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -77,6 +79,10 @@ func (d *Downloader) Download(ctx context.Context, run metav1.Object) (err error
 	if err != nil {
 		return err
 	}
+	parts, err := d.partsOf(ctx, run)
+	if err != nil {
+		return err
+	}
 	helperpod.UseRegistry(helper, registry)
 	downloadAll := func(c cluster.Container) error {
 		// Check again, now that the helper TaskRun keeps later runs from taking over the PVCs.
@@ -86,7 +92,7 @@ func (d *Downloader) Download(ctx context.Context, run metav1.Object) (err error
 		var failed []plan.Output
 		errs = errs[:0]
 		for _, o := range outputs {
-			if err := d.download(ctx, c, o); err != nil {
+			if err := d.download(ctx, c, o, parts[o.Workspace]); err != nil {
 				failed, errs = append(failed, o), append(errs, fmt.Errorf("download %s: %w", o, err))
 			}
 		}
@@ -102,7 +108,7 @@ func (d *Downloader) Download(ctx context.Context, run metav1.Object) (err error
 }
 
 // download copies all the files of one --out flag into a staging directory, and only then changes the user's files.
-func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.Output) error {
+func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.Output, parts []part) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -112,8 +118,8 @@ func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.O
 	}
 	defer m.close()
 	m.from = o.Path
-	extracted, err := d.receive(ctx, c, o, m)
-	if _, inPod := errors.AsType[cluster.PodError](err); inPod && strings.Contains(err.Error(), "no such file") {
+	extracted, err := d.receiveParts(ctx, c, o, parts, m)
+	if _, inPod := errors.AsType[cluster.PodError](err); isMissing(err) {
 		if o.Optional {
 			d.Printf("Not downloading the saved --out %s, because no task that ran wrote that path\n", o)
 			return nil
@@ -136,17 +142,61 @@ func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.O
 	return nil
 }
 
-func (d *Downloader) receive(ctx context.Context, c cluster.Container, o plan.Output, m *merge) (uploads.Extracted, error) {
+var errNoTask = errors.New("no task has run")
+
+// isMissing reports whether err means that the run has left nothing at the path.
+func isMissing(err error) bool {
+	_, inPod := errors.AsType[cluster.PodError](err)
+	return inPod && strings.Contains(err.Error(), "no such file") || errors.Is(err, errNoTask)
+}
+
+// receiveParts fills the staging directory of m from the parts that have o.Path.
+func (d *Downloader) receiveParts(ctx context.Context, c cluster.Container, o plan.Output, parts []part, m *merge) (all uploads.Extracted, err error) {
+	volume := helperpod.WorkspacePath(o.Workspace)
+	if len(parts) == 1 {
+		return d.receive(ctx, c, path.Join(volume, parts[0].dir, o.Path), m.backup.incoming, m)
+	}
+	staged, err := os.MkdirTemp(m.backup.dir, incomingPrefix)
+	if err != nil {
+		return all, err
+	}
+	defer func() { _ = os.RemoveAll(staged) }() // if this fails, a later download removes it
+	missing, isFound := errNoTask, false
+	for _, p := range parts {
+		switch extracted, err := d.receive(ctx, c, path.Join(volume, p.dir, o.Path), filepath.Join(staged, p.task), m); {
+		case isMissing(err):
+			missing = err
+		case err != nil:
+			return all, err
+		default:
+			isFound, all.Omitted = true, append(all.Omitted, extracted.Omitted...)
+		}
+	}
+	if !isFound {
+		return all, missing
+	}
+	if err := m.combine(staged); err != nil {
+		return all, err
+	}
+	combined, err := uploads.Scan(m.backup.incoming, nil)
+	if err == nil {
+		all.Files, all.Bytes = combined.Total()
+	}
+	return all, err
+}
+
+// receive extracts the path from, which is in the helper's pod, into the local directory to.
+func (d *Downloader) receive(ctx context.Context, c cluster.Container, from, to string, m *merge) (uploads.Extracted, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, sink := io.Pipe()
 	sent := make(chan error, 1)
 	go func() {
-		err := d.Call(ctx, c, nil, sink, "pack", path.Join(helperpod.WorkspacePath(o.Workspace), o.Path))
+		err := d.Call(ctx, c, nil, sink, "pack", from)
 		_ = sink.CloseWithError(err)
 		sent <- err
 	}()
-	extracted, err := uploads.ExtractExcept(stream, m.backup.incoming, uploads.Untrusted, m.skip)
+	extracted, err := uploads.ExtractExcept(stream, to, uploads.Untrusted, m.skip)
 	cancel()
 	_ = stream.Close()
 	return extracted, cmp.Or(err, <-sent)

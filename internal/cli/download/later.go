@@ -52,8 +52,8 @@ func Later(ctx context.Context, runner helperpod.Runner, run metav1.Object, outp
 		}
 		switch *b = runspec.Substitute(*b, params); {
 		case b.VolumeClaimTemplate == nil && b.PersistentVolumeClaim == nil:
-			return fmt.Errorf("workspace %q did not keep its files; to keep them next time, pass -w %[1]s=new-pvc:1Gi to millrace run", workspace)
-		case strings.Contains(b.SubPath, "$(") || b.PersistentVolumeClaim != nil && strings.Contains(b.PersistentVolumeClaim.ClaimName, "$("):
+			return fmt.Errorf("workspace %q did not keep its files; to get them, run it again with millrace run --out %[1]s:PATH=DIR", workspace)
+		case runspec.HasVariable(b):
 			return fmt.Errorf("the binding of workspace %q contains a variable; download from one of the run's TaskRuns instead", workspace)
 		case registry.Find(workspace) == nil:
 			if err := d.bindExistingClaim(ctx, run, b, status); err != nil {

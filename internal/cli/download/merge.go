@@ -69,10 +69,18 @@ func (h *history) sent(file string) *uploads.Entry {
 
 // edited reports whether the user changed file while the CLI was running. The argument local is the file's current state, or nil if it does not exist.
 func (h *history) edited(file string, local *uploads.Entry) bool {
-	if known := cmp.Or(h.downloaded[file], h.uploaded[file]); known != nil {
+	switch known := cmp.Or(h.downloaded[file], h.uploaded[file]); {
+	case isUnhashed(known) && local == nil:
+		return true
+	case known != nil && !isUnhashed(known):
 		return !sameContent(known, local)
 	}
 	return local != nil && local.ChangedAfter(h.start) && (!local.Mode.IsRegular() || !h.moved[local.Sum])
+}
+
+// isUnhashed reports whether e is a file whose content is unknown, as in the listing of a repository that the run has cloned.
+func isUnhashed(e *uploads.Entry) bool {
+	return e != nil && e.Mode.IsRegular() && e.Sum == [sha256.Size]byte{}
 }
 
 // A merge moves the downloaded files of one --out flag from the staging directory to their destination.
@@ -86,7 +94,7 @@ type merge struct {
 	buffer    []byte
 	from      string // the path in the workspace that is downloaded
 
-	protected, replaced, conflicts, credentials []string
+	protected, replaced, conflicts, credentials, keptApart []string
 }
 
 func newMerge(dir string, h *history) (*merge, error) {
@@ -118,7 +126,7 @@ func (m *merge) close() {
 func (m *merge) skip(name, link string) bool {
 	elements := strings.Split(name, "/")
 	if i := slices.IndexFunc(elements, reserved); i >= 0 {
-		if i == len(elements)-1 && m.generated[filepath.Join(m.root, name)] == nil {
+		if i == len(elements)-1 && m.generated[filepath.Join(m.root, name)] == nil && !slices.Contains(m.protected, name) {
 			m.protected = append(m.protected, name)
 		}
 		return true
@@ -197,7 +205,7 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 	if sameContent(base, remote) && mergeMode(base, base, remote) == base.Mode {
 		return nil
 	}
-	if credentialFile.MatchString(path.Join(m.from, name)) && !credentialFile.MatchString(m.from) && !sameContent(local, remote) {
+	if m.isCredential(name) && !sameContent(local, remote) {
 		m.credentials = append(m.credentials, name)
 		return nil
 	}
@@ -229,6 +237,11 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 		m.moved[local.Sum] = true
 	}
 	return err
+}
+
+// isCredential reports whether a file may hold a login that the user has not asked for by name.
+func (m *merge) isCredential(name string) bool {
+	return credentialFile.MatchString(path.Join(m.from, name)) && !credentialFile.MatchString(m.from)
 }
 
 func replaceable(file string, local *uploads.Entry) bool {
@@ -308,6 +321,9 @@ func (m *merge) report() string {
 	kept := filepath.Join(m.dir, worktree.BackupName, filepath.Base(m.backup.kept))
 	if len(m.protected) > 0 {
 		fmt.Fprintf(&lines, "Left out %s, because a download never writes inside .git or %s\n", terminal.Summarize(m.protected), worktree.BackupName)
+	}
+	if len(m.keptApart) > 0 {
+		fmt.Fprintf(&lines, "Several tasks wrote different files to one path, so each has its task's name: %s\n", terminal.Summarize(m.keptApart))
 	}
 	if len(m.replaced) > 0 {
 		fmt.Fprintf(&lines, "Replaced %s; a copy of each previous version is in %s\n", terminal.Summarize(m.replaced), filepath.Join(kept, "replaced"))

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -8,7 +9,13 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/client-go/tools/remotecommand"
+
 	"millrace/crds"
+	"millrace/internal/base/redirect"
+	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/gitdir"
+	"millrace/internal/cli/upload"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
@@ -106,6 +113,26 @@ func TestDownloadLeavesAFileWhoseLineEndingsOnlyGitHasConverted(t *testing.T) {
 	must(t, tr.download(t.Context()))
 	a, _ := os.ReadFile("a")
 	require.Equal(t, string(a)+require.ReadFile(t, "b"), "a\r\nchanged\n")
+}
+
+func TestDownloadFromACloneLeavesADeletedFileDeleted(t *testing.T) {
+	filetest.InNewDir(t, "deleted=1", "dir/deleted=1", "formatted=1")
+	shell(t, ".", "git init -q")
+	tr := planTrip(t, ".,git=true", "source:.=.")
+	tr.plan.Uploads[0].Redirect = &gitdir.Redirect{}
+	tr.uploader.Volumes = upload.NewVolumes(tr.client, tr.plan)
+	tr.client.Exec = func(ctx context.Context, c cluster.Container, streams remotecommand.StreamOptions, args ...string) error {
+		if args[0] == redirect.Host {
+			return nil
+		}
+		return tr.cluster.exec(ctx, c, streams, args...)
+	}
+	_, err := tr.uploader.Upload(t.Context(), tr.run, crds.RegistryWorkspaces{})
+	must(t, err)
+	shell(t, tr.workspace, "rm -rf ./* .gitconfig; w deleted 1; w dir/deleted 1; w formatted 2; w new 2")
+	shell(t, ".", "rm -r deleted dir")
+	must(t, tr.download(t.Context()))
+	require.Equal(t, shell(t, ".", "grep -r . *"), "formatted:2\nnew:2\n")
 }
 
 func TestUntrackedCredentialsStayOutOfTheFilesAndTheCommit(t *testing.T) {

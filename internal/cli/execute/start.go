@@ -138,6 +138,9 @@ func (e *execution) setUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := e.uploader.OpenTaskDirectories(ctx, e.run); err != nil {
+		return err
+	}
 	if err := e.endPending(ctx, inputs); err != nil {
 		return fmt.Errorf("start the run, unless it was cancelled: %w", err)
 	}

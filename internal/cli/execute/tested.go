@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/runspec"
@@ -43,7 +42,7 @@ func (v *verdict) add(other verdict) {
 
 // reportWhatWasTested prints the command's last lines. It repeats the plan's doubts, because a long log scrolls them out of view.
 func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) (err error) {
-	children, readErr := e.descendants(ctx, completed)
+	children, readErr := e.client.Descendants(ctx, completed)
 	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
 	local, found := e.checkLocalFiles(ctx), gatherEvidence(runs, e.plan.Directories())
 	var v verdict
@@ -120,38 +119,6 @@ func (e *execution) checkLocalFiles(ctx context.Context) (l localChanges) {
 	}
 	l.subject = strings.TrimSuffix(l.subject+" in "+collect.List(parts), " in ")
 	return l
-}
-
-// descendants returns the TaskRuns and nested PipelineRuns below a run, in the order of its tasks.
-func (e *execution) descendants(ctx context.Context, run runspec.Run) (all []runspec.Run, _ error) {
-	pipeline, ok := run.(*crds.PipelineRun)
-	if !ok {
-		return nil, nil
-	}
-	tasks, err := e.client.TaskRunsOf(ctx, run)
-	if err != nil {
-		return nil, err
-	}
-	byName := map[string]*crds.TaskRun{}
-	for _, task := range tasks {
-		byName[task.Name] = task
-	}
-	for _, ref := range pipeline.Status.ChildReferences {
-		if task := byName[ref.Name]; task != nil {
-			all = append(all, task)
-		} else if ref.Kind != crds.KindCustomRun {
-			child, err := e.client.GetRun(ctx, ref.Kind, ref.Name)
-			if err != nil {
-				return nil, err
-			}
-			below, err := e.descendants(ctx, child)
-			if err != nil {
-				return nil, err
-			}
-			all = append(append(all, child), below...)
-		}
-	}
-	return all, nil
 }
 
 // notCheckedOut returns the line for changed files that s lacks, if there are any.

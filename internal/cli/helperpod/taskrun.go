@@ -53,7 +53,11 @@ func New(run metav1.Object, workspaces []string, last bool) *crds.TaskRun {
 	}
 	for _, name := range workspaces {
 		helper.Spec.TaskSpec.Workspaces = append(helper.Spec.TaskSpec.Workspaces, crds.WorkspaceDeclaration{Name: name})
-		helper.Spec.Workspaces = append(helper.Spec.Workspaces, *runspec.Binding(run, name))
+		b := *runspec.Binding(run, name)
+		if runspec.HasTaskDirectories(&b) { // the helper sees the directories of all tasks
+			b.SubPath = ""
+		}
+		helper.Spec.Workspaces = append(helper.Spec.Workspaces, b)
 	}
 	return helper
 }

@@ -139,7 +139,7 @@ func New(in Input) (*Plan, error) {
 	}
 	p.Run.SetNamespace(cmp.Or(in.Namespace, p.Run.GetNamespace()))
 	missing := errors.Join(append(e.missing, e.checkPlaceholders(), e.checkHubFlags())...)
-	if err := cmp.Or(missing, p.addTransfers(set.Target.Typed), p.addSecrets(in.Secrets)); err != nil {
+	if err := cmp.Or(missing, p.addTransfers(set.Target.Typed, *cmp.Or(in.Uploaded, &git.Checkout{})), p.addSecrets(in.Secrets)); err != nil {
 		return p, err
 	}
 	p.noteCheckout(in.Uploaded)

@@ -24,6 +24,7 @@ type sourceTask struct {
 	needs      map[string]bool // the paths of the tasks and nested pipelines that complete before it starts
 	guarded    bool            // a when expression may skip it
 	final      bool
+	repeats    bool // it has retries or a matrix, so it may get several pods
 	isPipeline bool // it stands for the tasks of a Pipeline that is not in the local files
 	hasPod     bool // it is neither a custom task nor a Pipeline in the cluster
 
@@ -81,6 +82,7 @@ func (p *Plan) sourceTasks(run any, mounts map[string]mount) []*sourceTask {
 	case *crds.PipelineRun:
 		return top.pipelineTasks(run.Spec.PipelineSpec, run.Spec.Params)
 	case *crds.TaskRun:
+		top.repeats = run.Spec.Retries > 0
 		top.define(run.Labels, run.Spec.TaskRef, run.Spec.TaskSpec, run.Spec.Params)
 	}
 	return []*sourceTask{&top}
@@ -124,7 +126,7 @@ func (t *sourceTask) pipelineTasks(spec *crds.PipelineSpec, passed crds.Params) 
 		}
 		child := &sourceTask{
 			path: append(slices.Clip(t.path), node.Name), needs: needs[i], guarded: t.guarded || !certain, final: t.final || node.Final,
-			inherited: params, unmask: t.unmask,
+			inherited: params, unmask: t.unmask, repeats: t.repeats || node.Retries > 0 || node.Matrix != nil,
 		}
 		child.bind(node.PipelineTask, t.mounts, values)
 		switch own := values.Params(node.Params); {

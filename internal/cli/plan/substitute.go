@@ -252,6 +252,9 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	for _, w := range d.workspaces {
 		e.supplyWorkspace(w, bindings)
 	}
+	for _, name := range collect.Map(*bindings, bindingName) { // an embedded spec need not declare what its run binds
+		e.supplyWorkspace(crds.PipelineWorkspaceDeclaration{Name: name}, bindings)
+	}
 	for _, metadata := range []map[string]string{e.plan.Run.GetLabels(), e.plan.Run.GetAnnotations()} {
 		for _, key := range slices.Sorted(maps.Keys(metadata)) {
 			if lacksValue(metadata[key]) && !strings.HasPrefix(key, crds.KeyPrefix) {

@@ -68,7 +68,7 @@ func (p *Plan) withUploadsAsPVCs() Arguments {
 
 // addTransfers adds the annotations for uploads and --debug to run, and checks that its workspace bindings allow the uploads and downloads.
 // The argument written is the original object from the user's YAML file.
-func (p *Plan) addTransfers(written metav1.Object) error {
+func (p *Plan) addTransfers(written metav1.Object, c git.Checkout) error {
 	run, annotations := p.Run, collect.Merged(p.Run.GetAnnotations(), nil)
 	delete(annotations, crds.AnnotationDebug) // a run that was exported from a cluster may have these annotations
 	delete(annotations, crds.AnnotationEdits)
@@ -108,6 +108,9 @@ func (p *Plan) addTransfers(written metav1.Object) error {
 	}
 	crds.PreventSigning(annotations)
 	run.SetAnnotations(annotations)
+	if err := p.separateTasks(runspec.Bindings(written), c); err != nil {
+		return err
+	}
 	for _, b := range runspec.Bindings(run) {
 		if b.VolumeClaimTemplate != nil && p.args.StorageClass != "" {
 			b.VolumeClaimTemplate.Spec.StorageClassName = &p.args.StorageClass
@@ -140,7 +143,7 @@ func (p *Plan) checkOutputs() error {
 			return fmt.Errorf("--out %s: the run binds no workspace %q; check the name, or pass -w %[2]s=new-pvc:1Gi", o, o.Workspace)
 		case b.VolumeClaimTemplate == nil && b.PersistentVolumeClaim == nil:
 			return fmt.Errorf("--out %s: only a PVC keeps its files after the run; pass -w %s=new-pvc:1Gi", o, o.Workspace)
-		case strings.Contains(b.SubPath, "$(") || b.PersistentVolumeClaim != nil && strings.Contains(b.PersistentVolumeClaim.ClaimName, "$("):
+		case runspec.HasVariable(b):
 			return fmt.Errorf("--out %s: the workspace's binding contains a variable; bind it with -w instead", o)
 		}
 	}

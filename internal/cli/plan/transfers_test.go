@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/cli/git"
 	"millrace/internal/cli/runspec"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
@@ -30,7 +31,7 @@ func uploading(t *testing.T, flags ...string) *Plan {
 
 func (p *Plan) apply(run, written runspec.Run) error {
 	p.Run = run
-	return p.addTransfers(written)
+	return p.addTransfers(written, git.Checkout{})
 }
 
 func TestDirectoryBecomesANewPVC(t *testing.T) {
@@ -56,7 +57,7 @@ func TestExportedChildKeepsItsFilesUnlessItsWorkspaceIsRebound(t *testing.T) {
 	for volume, want := range map[string]string{"emptyDir: {}": inputs, "volumeClaimTemplate: {}": "", "persistentVolumeClaim: {claimName: c}": ""} {
 		run := decode[crds.TaskRun](t, "spec: {workspaces: [{name: w, "+volume+"}]}")
 		run.Annotations = map[string]string{crds.AnnotationWorkspaceInputs: inputs}
-		must(t, new(Plan).apply(run, run))
+		must(t, uploading(t).apply(run, run))
 		if got := run.Annotations[crds.AnnotationWorkspaceInputs]; got != want {
 			t.Errorf("%s: got the inputs %q, want %q", volume, got, want)
 		}

@@ -54,12 +54,15 @@ type source struct {
 	sent     *uploads.Tree // the files that were uploaded, with their hashes
 }
 
-// Sent returns the files that Upload has sent from each directory.
+// Sent returns the files that Upload has sent from each directory. For a repository that the run clones, they are the files
+// that the commit was made from, without hashes.
 func (u Uploader) Sent() worktree.Manifest {
 	sent := worktree.Manifest{}
 	for _, s := range u.Volumes.sources {
 		if s.sent != nil && s.Redirect == nil {
 			sent[s.Root] = s.sent
+		} else if s.sent != nil && sent[s.Root] == nil {
+			sent[s.Root] = s.Tree
 		}
 	}
 	return sent
@@ -88,8 +91,7 @@ func (u Uploader) Upload(ctx context.Context, run metav1.Object, registry crds.R
 			return inputs, err
 		case cluster.DeniedInPod(err) && !taken && !shared && !inRegistry:
 			if rootErr := u.shareVolumes(ctx, run); rootErr != nil {
-				return "", fmt.Errorf("%w; set securityContext.fsGroup in the run's pod template, or use a storage class with writable volumes\n%w",
-					err, rootErr)
+				return "", notWritable(err, rootErr)
 			}
 			shared = true
 		case !u.Volumes.reuses():
@@ -107,9 +109,15 @@ func (v *Volumes) reuses() bool {
 	return slices.ContainsFunc(v.sources, func(s source) bool { return s.active() })
 }
 
+const changingMode = "-- The step's user cannot write to the new volume; changing its mode as root\n"
+
+func notWritable(err, rootErr error) error {
+	return fmt.Errorf("%w; set securityContext.fsGroup in the run's pod template, or use a storage class with writable volumes\n%w", err, rootErr)
+}
+
 // shareVolumes makes the new volumes writable by every user.
 func (u Uploader) shareVolumes(ctx context.Context, run metav1.Object) error {
-	u.Printf("-- The step's user cannot write to the new volume; changing its mode as root\n")
+	u.Printf(changingMode)
 	return u.WithHelper(ctx, helperpod.AsRoot(helperpod.New(run, u.Volumes.plan.Uploaded(), false)), func(c cluster.Container) (err error) {
 		for _, workspace := range u.Volumes.plan.Uploaded() {
 			err = errors.Join(err, u.Call(ctx, c, nil, nil, "share", helperpod.WorkspacePath(workspace)))

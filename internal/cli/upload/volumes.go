@@ -60,13 +60,24 @@ func NewVolumes(client *cluster.Client, p *plan.Plan) *Volumes {
 func (v *Volumes) claimLabels(run metav1.Object, workspace string, template *corev1.PersistentVolumeClaim) map[string]string {
 	cleanup := run.GetAnnotations()[crds.AnnotationAutoCleanupPVC]
 	switch {
-	case cleanup == "false", cleanup != "true" && !slices.Contains(v.plan.Uploaded(), workspace):
+	case cleanup == "false", cleanup != "true" && !slices.Contains(v.plan.Uploaded(), workspace) && !v.holdsCheckouts(run, workspace):
 		return template.Labels
 	case v.plan.Downloads(workspace):
 		return labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: awaitingDownload})
 	default:
 		return labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: released})
 	}
+}
+
+// holdsCheckouts reports whether a workspace's PVC stands in for the emptyDirs that the tasks clone into. A later upload deletes such a PVC.
+func (v *Volumes) holdsCheckouts(run metav1.Object, workspace string) bool {
+	return v.plan.Redirects() && runspec.HasTaskDirectories(runspec.Binding(run, workspace))
+}
+
+// uploadedBy returns annotations with the record that a PVC belongs to the upload with the given sourceKey.
+func uploadedBy(annotations map[string]string, key string) map[string]string {
+	text, _ := json.Marshal(record{Pending: key}) //nolint:errchkjson // the value has only a string
+	return labels.Merge(annotations, labels.Set{crds.AnnotationUploadRecord: string(text)})
 }
 
 func newClaimName(run metav1.Object) string { return run.GetGenerateName() + rand.String(10) }
@@ -91,9 +102,9 @@ func (v *Volumes) Bind(ctx context.Context, run metav1.Object, registry crds.Reg
 			source := &v.sources[i]
 			source.reuse = reuse{claim: claim, Key: sourceKey(source), Template: digest(template)}
 			claim.Labels = labels.Merge(claim.Labels, labels.Set{crds.LabelUpload: run.GetLabels()[crds.LabelUpload]})
-			if text, err := json.Marshal(record{Pending: source.Key}); err == nil {
-				claim.Annotations = labels.Merge(claim.Annotations, labels.Set{crds.AnnotationUploadRecord: string(text)})
-			}
+			claim.Annotations = uploadedBy(claim.Annotations, source.Key)
+		} else if v.holdsCheckouts(run, b.Name) {
+			claim.Annotations = uploadedBy(claim.Annotations, sourceKey(&v.sources[len(v.sources)-1]))
 		}
 		v.setClaim(run, b.Name, claim.Name)
 	}
@@ -111,10 +122,8 @@ func (v *Volumes) markCloneTarget(run metav1.Object, workspace string) {
 	}
 	b := runspec.Binding(run, workspace)
 	template := b.VolumeClaimTemplate.DeepCopy()
-	if text, err := json.Marshal(record{Pending: sourceKey(&v.sources[len(v.sources)-1])}); err == nil {
-		template.Labels = labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: released})
-		template.Annotations = labels.Merge(template.Annotations, labels.Set{crds.AnnotationUploadRecord: string(text)})
-	}
+	template.Labels = labels.Merge(template.Labels, labels.Set{crds.LabelTemporary: released})
+	template.Annotations = uploadedBy(template.Annotations, sourceKey(&v.sources[len(v.sources)-1]))
 	b.VolumeClaimTemplate = template
 }
 
