@@ -386,6 +386,9 @@ bench-pipeline: ### bench pipeline: compare the overhead and cost of pipelines w
 bench-builds: ### bench builds: time Go, npm and make builds with caches and with a volume, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, ONLY=go, ROUNDS=5)
 	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkBuilds$$/($(ONLY))' -benchtime 1x
 
+bench-starter: ### bench starter: time the file of millrace init for Go and npm, on the devcluster in KUBECONFIG (TEKTON=its kubeconfig, BASELINE=another millrace)
+	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkStarter$$/($(ONLY))' -benchtime 1x
+
 bench-advice: ### bench advice: apply millrace resources to the Go, npm and make builds, on the devcluster in KUBECONFIG (ONLY=go, ROUNDS=7)
 	@. test/e2e/lib.sh; unpack_registry; $(GO) test -count=1 -timeout 0 -tags e2e ./test/e2e -run '^$$' -bench '^BenchmarkAdvice$$/($(ONLY))' -benchtime 1x
 

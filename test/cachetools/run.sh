@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# make e2e WHAT=cache-tools: tests the table in internal/base/buildtools with the real build tools. It needs root, but no cluster.
+# make e2e WHAT=cache-tools: tests the tables of caches and of millrace init with the real build tools. It needs root, but no cluster.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . test/e2e/lib.sh
 
 tools=$PWD/.build/cache-tools
-packages='ccache=4 gradle=9 maven=3.9 nodejs=26 pip>=26.2 poetry rust uv'
+packages='ccache=4 django flit-core gradle=9 maven=3.9 nodejs=26 pip>=26.2 poetry pytest rust uv'
 if [ "$(cat "$tools/packages" 2>/dev/null)" != "$packages" ]; then
   client=$(type -P micromamba || type -P mamba || type -P conda) || die "the build tools come from conda-forge; install micromamba"
   rm -rf "$tools"
@@ -15,5 +15,5 @@ if [ "$(cat "$tools/packages" 2>/dev/null)" != "$packages" ]; then
   echo "$packages" >"$tools/packages"
 fi
 # conda-forge has no Maven plugins.
-[ -d /usr/share/maven-repo/org/apache/maven/plugins/maven-install-plugin ] || devcluster/install.sh libmaven-install-plugin-java
-PATH=$tools/bin:$PATH go test -count=1 -timeout 1h -tags e2e -v ./test/cachetools -run "/(${ONLY:-})"
+devcluster/install.sh junit4 libsurefire-java libmaven-{compiler,install,jar,resources}-plugin-java
+PATH=$tools/bin:$PATH go test -count=1 -timeout 1h -tags e2e -v ./test/cachetools ./internal/cli/cmd/initrepo -run "/(${ONLY:-})"

@@ -17,7 +17,7 @@ func TestManualPagesWork(t *testing.T) {
 	testimage.LoadGit(t)
 	for _, page := range []string{
 		"use/controls.md", "use/retries.md", "use/concurrency.md", "use/prestart.md", "use/scheduling.md", "use/rerun.md",
-		"use/local-runs.md", "use/describe.md", "use/lint.md", "use/sidecars.md",
+		"use/local-runs.md", "use/init.md", "use/describe.md", "use/lint.md", "use/sidecars.md",
 		"use/failures.md", "use/resources.md", "use/list-delete.md",
 		"use/retry-memory.md", "use/mask-secrets.md", "guides/faster.md", "guides/spot-nodes.md", "operate/backup.md", "../README.md",
 	} {

@@ -201,9 +201,7 @@ func (s space) outcomes() (values, warnings string) {
 	var lines, warned []string
 	add := func(name string, c crds.Condition, annotations map[string]string, details ...string) {
 		for _, w := range runwarning.Of(annotations) {
-			// The starter's second task gets this warning only if its clone still runs when the controller prepares the waiting pod.
-			isStarterInMesh := strings.HasPrefix(name, "ci-") && strings.Contains(w.Message, `a webhook has added the container "istio-validation"`)
-			if w.Reason != runwarning.WaitingPodReplaced && !isStarterInMesh { // the pods of other tests can leave a waiting pod unschedulable
+			if w.Reason != runwarning.WaitingPodReplaced { // the pods of other tests can leave a waiting pod unschedulable
 				warned = append(warned, fmt.Sprintf("%s: %s: %s", name, w.Reason, w.Message))
 			}
 		}

@@ -153,7 +153,7 @@ func BenchmarkFirstLogLine(b *testing.B) {
 	}
 }
 
-// BenchmarkWorkingTree alternates a plain "millrace run" of the starter with the program that BASELINE names, in a repository of 20,000 files of
+// BenchmarkWorkingTree alternates a plain "millrace run" of the starter with the program that BASELINE names and its starter, in a repository of 20,000 files of
 // 1 KB. It reports the seconds until the test's step starts, in a first run and after a one-file edit.
 func BenchmarkWorkingTree(b *testing.B) {
 	const ns, rounds = "bench-working-tree", 3
@@ -175,11 +175,10 @@ func BenchmarkWorkingTree(b *testing.B) {
 	shell("kubectl create namespace " + ns + "; kubectl -n " + ns + " wait --for=create serviceaccount/default")
 	b.Cleanup(func() { _, _ = kubectl("", "delete", "namespace", ns, "--wait=false") })
 	shell(`mkdir ours; cd ours; for d in $(seq 0 999); do mkdir -p $((d / 30))/$d; head -c 15000 /dev/urandom | base64 | split -b 1020 - $((d / 30))/$d/; done
-		git init -qb main; touch test.sh; ` + programs["ours"] + ` init script
-		sed -i 's|^\( *\)cp -R .*|\1echo "started $(cat /proc/uptime)"; exit|' .tekton/ci.yaml
+		git init -qb main; echo 'echo "started $(cat /proc/uptime)"' >test.sh; ` + programs["ours"] + ` init script
 		git add .; git -c user.name=n -c user.email=e@example.com -c gc.auto=0 commit -qm first; git repack -adq --window=0
 		git remote add origin https://git.example.com/team/app; git update-ref refs/remotes/origin/main HEAD
-		cp -a . ../baseline; sleep 2; git status; git -C ../baseline status`)
+		cp -a . ../baseline; (cd ../baseline; rm -r .tekton; ` + programs["baseline"] + ` init script); sleep 2; git status; git -C ../baseline status`)
 	reportMedians(b, rounds, func(round int) map[string]float64 {
 		seconds := map[string]float64{}
 		shell("rm -rf cache; kubectl -n " + ns + " delete pipelineruns,pods,pvc --all")

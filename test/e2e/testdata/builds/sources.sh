@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# sources.sh BUILD DIR writes a project for BenchmarkBuilds to DIR/repo, and its npm packages to DIR/mirror.
+# sources.sh BUILD DIR writes a project for a benchmark to DIR/repo, and its packages to DIR/mirror.
 set -euo pipefail
 root=$(git rev-parse --show-toplevel)
 mkdir -p "$2/repo"
@@ -23,6 +23,26 @@ case $1 in
         echo "export const f$n = (id: number) => of({id}).pipe(map(v => ({...v, n$n: $file})), filter(v => v.n$n > id))"
       done >>"part$file.ts"
     done
+    ;;
+  starter-npm) # a starter's last test fails unless zz/edit.txt starts with "true"
+    "$root/test/e2e/testdata/builds/sources.sh" npm "$2"
+    npm pkg set 'scripts.test=esbuild --bundle --outfile=app.cjs main.ts && node --test'
+    printf '%s\n' registry=http://MIRROR audit=false update-notifier=false >.npmrc
+    echo "require('node:test')('app', () => { require('./app.cjs'); require('node:assert').match(require('fs').readFileSync('zz/edit.txt', 'utf8'), /^true/) })" >app.test.js
+    ;;
+  starter-go)
+    printf 'module app\n\ngo 1.27\n\nrequire github.com/spf13/cobra %s\n' "$(go list -C "$root" -m -f '{{.Version}}' github.com/spf13/cobra)" >go.mod
+    for package in part{1..4} zz; do
+      mkdir $package
+      echo "package p; import (\"net/http\"; \"github.com/spf13/cobra\"); var Mux, Command = http.NewServeMux(), cobra.Command{Use: \"$package\"}" >$package/p.go
+      echo 'package p; import "testing"; func TestName(t *testing.T) { if Command.Name() == "" { t.Fail() } }' >$package/p_test.go
+    done
+    echo 'package p; import (_ "embed"; "testing")
+//go:embed edit.txt
+var edit string
+func TestEdit(t *testing.T) { if edit[0] != 0x74 { t.Fail() } }' >zz/edit_test.go
+    go mod tidy
+    ln -s "$(go env GOMODCACHE)/cache/download" ../mirror
     ;;
   make)
     echo 'int main(void) { return 0; }' >main.c
