@@ -12,7 +12,7 @@ import (
 var rustTest = regexp.MustCompile("#\\[[^\\]\n]*test|//[/!] *```")
 
 func isRustTest(d directory, file string) bool {
-	return path.Ext(file) == ".rs" && (strings.Contains("/"+file, "/tests/") || rustTest.MatchString(d.readFile(file)))
+	return strings.Contains("/"+file, "/tests/") || rustTest.MatchString(d.readFile(file))
 }
 
 type cargoManifest struct {

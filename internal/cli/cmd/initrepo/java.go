@@ -13,10 +13,14 @@ import (
 
 const (
 	gradleSettings = "settings.gradle*"
+	jvmSources     = ".java .kt .groovy .scala"
 	latestJava     = 25 // the newest release with long-term support
 )
 
-var isJVMTest = namedLikeTest(".java", ".kt", ".groovy", ".scala")
+// isJVMTest leaves out the main code, in which a test library has names such as TestRule.
+func isJVMTest(d directory, file string) bool {
+	return isNamedLikeTest(d, file) && !strings.Contains("/"+file, "/src/main/")
+}
 
 // mavenCovers follows the modules that every build has. A module that only a profile lists is a project of its own.
 func mavenCovers(workspace, member directory) bool {
@@ -66,7 +70,7 @@ func jdkFor(level int) int {
 }
 
 func mavenTag(p *project) string {
-	const level = `<(?:maven\.compiler\.(?:release|source|target)|java\.version|release|source)>\s*(?:1\.)?(\d+)\s*<`
+	const level = `<(?:maven\.compiler\.(?:release|source|target)|(?:java|jdk)\.version|release|source)>\s*(?:1\.)?(\d+)\s*<`
 	return "3-eclipse-temurin-" + strconv.Itoa(cmp.Or(pinnedJava(p), jdkFor(highestLevel(p, level, "pom.xml")), latestJava))
 }
 

@@ -37,12 +37,10 @@ func (f packageFile) hasScript(name string) bool {
 	return command != "" && !strings.Contains(command, "no test specified")
 }
 
-var isJavaScriptTest = namedLikeTest(".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx")
-
 // isNodeTest also accepts a package.json that has tests or cannot be read.
 func isNodeTest(d directory, file string) bool {
 	if path.Base(file) != "package.json" {
-		return isJavaScriptTest(d, file)
+		return path.Ext(file) != ".json" && isNamedLikeTest(d, file)
 	}
 	manifest, err := readPackage(directory{d.tree, path.Join(d.path, path.Dir(file))})
 	return err != nil || manifest.hasScript("test")

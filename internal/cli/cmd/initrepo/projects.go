@@ -62,7 +62,7 @@ func (t *tree) survey() (s survey) {
 		if isForeign(path.Dir(file)) != "" && !strings.Contains("/"+file, "/src/") {
 			continue
 		}
-		if !owners.addTest(directory{t, path.Dir(file)}, file) && testFile.MatchString(file) {
+		if !owners.addSource(directory{t, path.Dir(file)}, file) && testFile.MatchString(file) {
 			s.strays = append(s.strays, file)
 		}
 	}
@@ -127,21 +127,21 @@ func (o owners) add(p *project) bool {
 	return true
 }
 
-// addTest gives a file to the nearest project of each language in which it may be a test, and reports whether there was one.
-func (o owners) addTest(parent directory, file string) (added bool) {
+// addSource shows a file to the nearest project of each language that has such sources, and reports whether there was one.
+func (o owners) addSource(parent directory, file string) (isOwned bool) {
 	var languages []string
 	for _, dir := range parent.andParents() {
 		for _, p := range o[dir.path] {
-			if slices.Contains(languages, p.tool.language) {
+			if slices.Contains(languages, p.tool.language) || !slices.Contains(strings.Fields(p.tool.sources), path.Ext(file)) {
 				continue
 			}
 			languages = append(languages, p.tool.language)
-			if p.tool.mayBeTest(directory{p.tree, "."}, file) {
-				p.tests, added = append(p.tests, p.relative(file)), true
+			if name := p.relative(file); p.tool.mayBeTest(p.directory, name) {
+				p.tests = append(p.tests, name)
 			}
 		}
 	}
-	return added
+	return len(languages) > 0
 }
 
 // matchesGlobs reports whether a workspace's patterns include a member. A pattern that starts with "!" excludes.

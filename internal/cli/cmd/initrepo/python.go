@@ -36,7 +36,7 @@ func readPyproject(d directory) (file pyproject, err error) {
 var pythonTest = regexp.MustCompile(`(?m)^\s*(async )?def test`)
 
 func isPythonTest(d directory, file string) bool {
-	return path.Ext(file) == ".py" && testWord.MatchString(file) && pythonTest.MatchString(d.readFile(file))
+	return isNamedLikeTest(d, file) && pythonTest.MatchString(d.readFile(file))
 }
 
 // partOfParent matches a directory whose requirements are those of the project above it.

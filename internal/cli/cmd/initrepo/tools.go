@@ -1,10 +1,8 @@
 package initrepo
 
 import (
-	"path"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 // A tool builds and tests one kind of project.
@@ -15,8 +13,9 @@ type tool struct {
 	// selects reports whether a directory with a marker is this tool's project. If it is nil, every such directory is.
 	selects func(directory) bool
 	// covers reports whether the commands in a workspace also test a directory below it. It is nil if the tool has no workspaces.
-	covers func(workspace, member directory) bool
-	// mayBeTest reports whether a file may hold tests. It errs towards yes, because a project without such a file gets no task.
+	covers  func(workspace, member directory) bool
+	sources string // the extensions of its files, separated by spaces
+	// mayBeTest reports whether a source file of the project in d may hold tests. It errs towards yes, because a project without one gets no task.
 	mayBeTest func(d directory, file string) bool
 
 	image string                // an official image, without its tag
@@ -41,25 +40,25 @@ func tools() []tool {
 	node := func(name string, selects func(directory) bool, commands func(*project) (script, error)) tool {
 		return tool{
 			name: name, language: "npm", markers: []string{"package.json", "pnpm-workspace.yaml"}, selects: selects, covers: nodeCovers,
-			mayBeTest: isNodeTest, image: "node", tag: nodeTag, cache: name, commands: commands,
+			sources: ".json .js .mjs .cjs .jsx .ts .mts .cts .tsx", mayBeTest: isNodeTest, image: "node", tag: nodeTag, cache: name, commands: commands,
 		}
 	}
 	python := func(name, cache string, selects func(directory) bool, commands func(*project) (script, error)) tool {
 		return tool{
-			name: name, language: "python", selects: selects, mayBeTest: isPythonTest, image: "python", tag: pythonTag, cache: cache,
+			name: name, language: "python", selects: selects, sources: ".py", mayBeTest: isPythonTest, image: "python", tag: pythonTag, cache: cache,
 			markers:  []string{"pyproject.toml", "setup.py", "setup.cfg", "*requirements*.txt", "requirements/*.txt", "manage.py", "Pipfile"},
 			commands: commands,
 		}
 	}
-	other := func(language, image, extensions string, markers ...string) tool {
+	other := func(language, image, sources string, markers ...string) tool {
 		return tool{
-			name: language, language: language, markers: markers, mayBeTest: namedLikeTest(strings.Fields(extensions)...), image: image,
+			name: language, language: language, markers: markers, sources: sources, mayBeTest: isNamedLikeTest, image: image,
 			covers: func(_, _ directory) bool { return true }, // the user's commands are for everything below the directory
 		}
 	}
 	return []tool{
 		{
-			name: "go", language: "go", markers: []string{"go.work", "go.mod"}, covers: goCovers, mayBeTest: isGoTest,
+			name: "go", language: "go", markers: []string{"go.work", "go.mod"}, covers: goCovers, sources: ".go", mayBeTest: isGoTest,
 			image: "golang", tag: goTag, cache: "go", commands: goCommands,
 		},
 		node("pnpm", usesPackageManager("pnpm", "pnpm-lock.yaml", "pnpm-workspace.yaml"), pnpmCommands),
@@ -72,16 +71,16 @@ func tools() []tool {
 		python("pipenv", "", func(d directory) bool { return d.has("Pipfile") && !d.has("requirements.txt") }, nil),
 		python("pip", "pip", isPythonProject, pipCommands),
 		{
-			name: "cargo", language: "cargo", markers: []string{"Cargo.toml"}, covers: cargoCovers, mayBeTest: isRustTest,
+			name: "cargo", language: "cargo", markers: []string{"Cargo.toml"}, covers: cargoCovers, sources: ".rs", mayBeTest: isRustTest,
 			image: "rust", tag: rustTag, cache: "cargo", commands: cargoCommands,
 		},
 		{
-			name: "maven", language: "maven", markers: []string{"pom.xml"}, covers: mavenCovers, mayBeTest: isJVMTest,
+			name: "maven", language: "maven", markers: []string{"pom.xml"}, covers: mavenCovers, sources: jvmSources, mayBeTest: isJVMTest,
 			image: "maven", tag: mavenTag, cache: "maven", commands: mavenCommands,
 		},
 		{
 			name: "gradle", language: "gradle", markers: []string{gradleSettings, "build.gradle", "build.gradle.kts"}, covers: gradleCovers,
-			mayBeTest: isJVMTest, image: "gradle", tag: gradleTag, cache: "gradle", commands: gradleCommands,
+			sources: jvmSources, mayBeTest: isJVMTest, image: "gradle", tag: gradleTag, cache: "gradle", commands: gradleCommands,
 		},
 		other("ruby", "ruby", ".rb", "Gemfile", "*.gemspec"),
 		other("php", "composer", ".php", "composer.json"),
@@ -116,9 +115,4 @@ func languageNames() (names []string) {
 // testWord matches "test" except in "latest", the word "spec", and Perl's extension for tests.
 var testWord = regexp.MustCompile(`(?i:(^|[^a]|[^l]a)test|(^|[^a-z])specs?([^a-z]|$))|Specs?\b|\.t$`)
 
-// namedLikeTest accepts a source file that has a testWord anywhere in its path.
-func namedLikeTest(extensions ...string) func(directory, string) bool {
-	return func(_ directory, file string) bool {
-		return slices.Contains(extensions, path.Ext(file)) && testWord.MatchString(file)
-	}
-}
+func isNamedLikeTest(_ directory, file string) bool { return testWord.MatchString(file) }
