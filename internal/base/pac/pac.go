@@ -33,7 +33,8 @@ const Incoming = "incoming"
 // ProgressKeys returns the labels and annotations that PAC writes after it has created the run, while the run's first tasks start.
 func ProgressKeys() []string {
 	return []string{
-		State, Prefix + "log-url", Prefix + "check-run-id", Prefix + "secret-created", Prefix + "scm-reporting-plr-started", Prefix + "execution-order",
+		State, Prefix + "log-url", Prefix + "secret-created", Prefix + "scm-reporting-plr-started", Prefix + "execution-order",
+		Prefix + "check-run-id", Prefix + "gitlab-pipeline-id",
 	}
 }
 
