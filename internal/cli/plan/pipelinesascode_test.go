@@ -44,6 +44,8 @@ spec:
   - {name: revision, value: "{{ revision }}"}
   - name: comment
     value: {{ trigger_comment }} # {{ sender }}
+  - name: notes
+    value: {{ release_body }}
   pipelineSpec:
     tasks:
     - name: show
@@ -61,10 +63,11 @@ func TestPlaceholdersComeFromTheCheckoutOrAFlag(t *testing.T) {
 	_, err := buildFrom(t, source, Arguments{})
 	expectError(t, err, `the placeholder {{ headers['X-Event'] }} has no value; pass --placeholder 'headers['\''X-Event'\'']=VALUE'
 the placeholder {{ pull_request_number }} has no value; pass --placeholder pull_request_number=VALUE
+the placeholder {{ release_body }} has no value; pass --placeholder release_body=VALUE
 the placeholder {{ trigger_comment }} has no value; pass --placeholder trigger_comment=VALUE`)
 
 	const comment = "\"'\n- a: {{ revision }} # ["
-	source.Placeholders = []string{"pull_request_number=7", "trigger_comment=" + comment, "headers['X-Event']=a=b", "source_branch=other"}
+	source.Placeholders = []string{"pull_request_number=7", "trigger_comment=" + comment, "headers['X-Event']=a=b", "source_branch=other", "release_body=notes"}
 	r, err := buildFrom(t, source, Arguments{})
 	require.NoError(t, err)
 	if params := specOf(r).Params; params[0].Value.StringVal != revision || params[1].Value.StringVal != comment {
