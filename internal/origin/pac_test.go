@@ -58,6 +58,7 @@ func eventsByServer() map[string][]eventCase {
 		{"push of a merge", event{"push", "12", team, main, main}, "branch main of app"},
 		{"tag", event{"push", "", team, tag, tag}, "tag main of app"},
 		{"tag of a merge", event{"push", "12", team, tag, tag}, "tag main of app"},
+		{"release", event{"release", "", team, tag, tag}, "unknown of app"},
 		{"merge queue", event{"push", "", team, queue, queue}, "branch gh-readonly-queue/main/pr-12-abc of app"},
 		{"re-run of a branch's or tag's check", event{"push", "", "", "main", "main"}, "branch main of app, untrusted"},
 		{"comment on a merge", event{"retest-all-comment", "12", team, "main", "main"}, "branch main of app, untrusted"},
