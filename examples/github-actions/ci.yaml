@@ -96,17 +96,12 @@ spec:
         steps:
         - name: test
           image: docker.io/library/busybox
-          onError: continue
           env: [{name: SERVER, value: "127.0.0.1:8080"}]
           script: |
             cp -R $(workspaces.source.path)/repo /workspace
             cd /workspace/repo
+            trap 'grep -sE "<(testsuite|failure|error) " junit.xml || true' EXIT
             sh -e integration.sh
-        - name: report
-          image: docker.io/library/busybox
-          script: |
-            grep -E '<(testsuite|failure|error) ' /workspace/repo/junit.xml
-            exit "$(cat $(steps.step-test.exitCode.path))"
 
     - name: build
       runAfter: [test, changelog, integration]
@@ -161,5 +156,5 @@ spec:
           - name: FAILURES
             valueFrom: {fieldRef: {fieldPath: "metadata.annotations['millrace.dev/failures']"}}
           script: |
-            printf '%s\n' "$FAILURES" | sed 's/&/\&amp;/g; s/</\&lt;/g; s/@/\&#64;/g'
+            printf '%s\n' "$FAILURES" | sed -E 's/&/\&amp;/g; s/</\&lt;/g; s/@/\&#64;/g; s/:([0-9])/\&#58;\1/g'
             test -z "$FAILURES"

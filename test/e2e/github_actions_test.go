@@ -50,15 +50,20 @@ git update-ref refs/remotes/origin/main HEAD; git symbolic-ref refs/remotes/orig
 	}
 	expectRun("millrace run --plain", 0,
 		"[test[version=1.36] : test] Tested with 1.36", "[test[version=1.37] : test] Tested with 1.37", "[changelog : check] Unreleased",
-		`[integration : report] <testsuite tests="1" failures="0">`, "[build : build] Downloading the library", "release - skipped")
+		`[integration : test] <testsuite tests="1" failures="0">`, "[build : build] Downloading the library", "release - skipped")
 	s.expectOutput(s.must("get", "taskruns", "-l", "tekton.dev/pipelineTask=integration", "-o", "jsonpath={.items[*].spec.timeout}"), "10m0s")
 	expectRun(tag, 0, "changelog - skipped", "[build : build] Found the library",
 		"[release : publish] Publishing app.txt as v1.2 with the token ***", "[release : publish] An app with library 1.0")
 
 	shell.run("sed -i s/hosts/missing/ integration.sh")
 	expectRun(tag, 1, "integration ✗ failed", "build - skipped", "release - skipped",
-		`[integration : report] <testsuite tests="1" failures="1">`)
+		`[integration : test] <testsuite tests="1" failures="1">`)
 	expectRun("millrace rerun --last --failed --dry-run", 0, "test reuse", "integration run")
+
+	// Tests that do not compile write no report.
+	shell.run("echo 'echo price.go:7: undefined: total; exit 2' >integration.sh")
+	expectRun(tag, 1, "integration ✗ failed")
+	expectRun("millrace describe --last", 0, "exit code 2", "undefined: total")
 }
 
 // serveCacheRegistry starts a registry without a login on a free port, so that the test can run beside those that use startSecureRegistry.
