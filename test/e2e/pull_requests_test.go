@@ -16,7 +16,7 @@ func TestPullRequestGuideRunsLocally(t *testing.T) {
 	t.Parallel()
 	const page = "guides/pull-requests.md"
 	caches, cli := serveCacheRegistry(t)+"/team/app", program(t)
-	shell := newPageShell(t, cli, "REPOSITORY=https://git.example.com/team/app", "GIT_TOKEN=canary", "CACHES="+caches,
+	shell := newPageShell(t, cli, "REPOSITORY=https://git.example.com/team/app", "GIT_SERVER=gitea", "GIT_TOKEN=canary", "CACHES="+caches,
 		"REGISTRY_USER=robot$ci", `REGISTRY_PASSWORD=it's "made": up`)
 	shell.run("git init --quiet")
 	testimage.LoadGit(t)

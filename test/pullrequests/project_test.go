@@ -69,6 +69,16 @@ type run struct {
 // Only with the prefix "starter-" does the namespace get the guide's Pod Security level and registry.
 func newProject(t *testing.T, prefix string) *project {
 	t.Helper()
+	p := unconnectedProject(t, prefix)
+	secret := p.applyNamespace("gitea", giteaURL, p.token)
+	p.owner.call("POST", p.api+"/hooks", object{"type": "gitea", "active": true, "events": []string{"push", "pull_request", "issue_comment"},
+		"config": object{"url": "http://" + p.webhook, "content_type": "json", "secret": secret}}, nil)
+	return p
+}
+
+// unconnectedProject creates a private repository without a webhook, and an empty namespace.
+func unconnectedProject(t *testing.T, prefix string) *project {
+	t.Helper()
 	p := &project{t: t, cluster: testcluster.FromEnv(t), owner: login(t, "owner", "all"), scripts: map[string]string{}}
 	p.name = p.cluster.Namespace(t, metav1.ObjectMeta{GenerateName: prefix})
 	p.api, p.token, p.server = "/repos/owner/"+p.name, login(t, "owner", "write:repository", "write:issue", "read:user").token, serve(t, p)
@@ -76,26 +86,24 @@ func newProject(t *testing.T, prefix string) *project {
 		`{.items[?(@.metadata.labels.app=="pipelines-as-code-controller")].status.podIP}`)
 	require.NoError(t, err)
 	p.webhook = net.JoinHostPort(controller, "8082")
-	secret := p.applyNamespace(prefix == "starter-")
 	p.owner.call("POST", "/user/repos", object{"name": p.name, "private": true, "auto_init": true, "default_branch": "main"}, nil)
-	p.owner.call("POST", p.api+"/hooks", object{"type": "gitea", "active": true, "events": []string{"push", "pull_request", "issue_comment"},
-		"config": object{"url": "http://" + p.webhook, "content_type": "json", "secret": secret}}, nil)
 	p.watchRuns()
 	t.Cleanup(p.audit)
 	return p
 }
 
-// applyNamespace runs the guide's command that creates the namespace's objects. Unless whole is set, it applies only those for the git server.
-func (p *project) applyNamespace(whole bool) (webhookSecret string) {
+// applyNamespace runs the guide's command that creates the namespace's objects. Without the prefix "starter-", it applies only those for
+// the git server.
+func (p *project) applyNamespace(server, serverURL, token string) (webhookSecret string) {
 	p.t.Helper()
 	script := strings.Replace(recipe(p.t, "kind: Repository"), "kubectl config", "# kubectl config", 1) // the tests share the kubeconfig
-	if !whole {
+	if !strings.HasPrefix(p.name, "starter-") {
 		command, objects, _ := strings.Cut(script, "<<EOF\n")
 		script = command + "<<EOF\n" + objects[strings.LastIndex(objects, "apiVersion: v1\nkind: Secret"):]
 	}
 	caches := serve(p.t, registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	cmd := exec.CommandContext(p.t.Context(), "bash", "-ec", script)
-	cmd.Env = append(os.Environ(), "NAMESPACE="+p.name, "REPOSITORY="+giteaURL+"/owner/"+p.name, "GIT_TOKEN="+p.token,
+	cmd.Env = append(os.Environ(), "NAMESPACE="+p.name, "REPOSITORY="+serverURL+"/owner/"+p.name, "GIT_SERVER="+server, "GIT_TOKEN="+token,
 		"CACHES="+caches+"/caches", "REGISTRY_USER=robot", "REGISTRY_PASSWORD="+rand.Text())
 	out, err := cmd.CombinedOutput()
 	if err != nil {

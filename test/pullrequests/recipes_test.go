@@ -41,7 +41,7 @@ func TestRecipeRunsEveryNight(t *testing.T) {
 	t.Parallel()
 	testimage.LoadGit(t)
 	p := newProject(t, "starter-")
-	file := strings.Replace(starter(t, "script"), "[pull_request, push]", "[pull_request, push, incoming]", 1)
+	file := strings.Replace(scriptStarter(t), "[pull_request, push]", "[pull_request, push, incoming]", 1)
 	p.expectCheck(p.commit(p.owner, "main", "", map[string]string{".tekton/ci.yaml": file, "test.sh": fetchScript("a")}), "pending success")
 	p.expectStarted("a")
 	p.kubectl("create", "secret", "generic", "incoming", "--from-literal=secret=0123")
@@ -49,7 +49,7 @@ func TestRecipeRunsEveryNight(t *testing.T) {
 	p.create(strings.Replace(recipe(t, "CronJob"), "pipelines-as-code-controller.pipelines-as-code:8080", p.webhook, 1)) // a devcluster has no DNS
 
 	// The second night reuses nothing of the first.
-	for _, reasons := range [][]string{{"Completed", "Completed"}, {"Completed", "Completed", "Completed"}} {
+	for _, reasons := range [][]string{{"Succeeded", "Succeeded"}, {"Succeeded", "Succeeded", "Succeeded"}} {
 		p.kubectl("create", "job", fmt.Sprint("night-", len(reasons)), "--from=cronjob/nightly")
 		p.expectRuns(reasons...)
 		p.expectStarted("a")
@@ -62,9 +62,12 @@ func TestRecipeWaitsForAnApproval(t *testing.T) {
 		t.Skip("manual-approval-gate is not installed")
 	}
 	approve := strings.ReplaceAll(recipe(t, "ApprovalTask"), "\n", "\n      ")
-	commit := p.open(strings.Replace(pipelineRun(""), "tasks: []", "tasks:\n    - "+task("a", "runAfter: [approve]")+"\n    - "+approve, 1))
+	file := strings.Replace(pipelineRun(""), "tasks: []", "tasks:\n    - "+task("a", "runAfter: [approve]")+"\n    - "+approve, 1)
+	commit := p.open(file + "  " + recipe(t, "pipeline: 9h"))
 	name := p.expectRuns("Running")[0].Name + "-approve"
 	p.expectField("approvaltasks/"+name, "{.status.state}", "pending")
+	p.expectField("customruns/"+name, "{.spec.timeout}", "8h0m0s")
+	p.expectField("pipelineruns", "{.items[*].spec.timeouts.pipeline}", "9h0m0s")
 	p.expectField("taskruns", "{.items[*].metadata.name}", "")
 	p.kubectl("patch", "approvaltask", name, "--type=json", "-p", `[{"op": "replace", "path": "/spec/approvers/0/input", "value": "approve"}]`)
 	p.expectCheck(commit, "pending success")

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
 # The devcluster NAME must run Millrace and Pipelines-as-Code 0.54 or later. The approval tests also need manual-approval-gate.
-# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets, workspace-plain-http and the length of a quoted log.
-# It undoes none of this.
+# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets and workspace-plain-http.
+# It gives Pipelines-as-Code the guide's settings and a GitHub App, and makes it trust only the stand-in for GitHub. It undoes none of this.
 # MILLRACE names a command that is already built. TKN names the program tkn, if it is not on the PATH.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -22,11 +22,35 @@ system patch configmap config-defaults --patch '{"data": {"workspace-plain-http"
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
 system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
-kubectl -n pipelines-as-code patch configmap pipelines-as-code --patch '{"data": {"error-log-snippet-number-of-lines": "50"}}' >/dev/null
 system set env deployment/millrace-controller PRUNE_INTERVAL=5s
 system rollout status deployment/millrace-controller --timeout=5m
 
 dir=$(mktemp -d) port=3900
+
+# from_guide TEXT runs the guide's kubectl command that contains TEXT.
+from_guide() {
+  local command
+  command=$(sed ':join; /\\$/ {N; s/\\\n//; b join}' docs/guides/pull-requests.md | grep "^kubectl .*$1")
+  eval "$command" >/dev/null
+}
+pac() { kubectl -n pipelines-as-code "$@" >/dev/null; }
+from_guide error-log-snippet-number-of-lines
+from_guide tekton-dashboard-url
+pac patch configmap pipelines-as-code --patch "{\"data\": {\"trusted-provider-hostnames\": \"$(seq -s, -f 10.99.0.1:%g 3901 3908)\"}}"
+if ! pac get secret github-stand-in 2>/dev/null; then
+  openssl req -x509 -newkey rsa:2048 -noenc -days 3650 -subj /CN=github -addext subjectAltName=IP:10.99.0.1 -keyout "$dir/key" -out "$dir/cert" 2>/dev/null
+  APP_ID=1 APP_KEY_FILE=$dir/key APP_WEBHOOK_SECRET=app-secret from_guide pipelines-as-code-secret
+  pac create secret tls github-stand-in --key "$dir/key" --cert "$dir/cert"
+fi
+for part in controller watcher; do
+  old=$(kubectl -n pipelines-as-code get pods -l app=pipelines-as-code-$part -o jsonpath='{.items[?(@.spec.volumes[0].name!="github")].metadata.name}')
+  pac patch deployment pipelines-as-code-$part --patch "
+    spec: {template: {spec: {volumes: [{name: github, secret: {secretName: github-stand-in}}], containers: [{name: pac-$part,
+      env: [{name: SSL_CERT_FILE, value: /github/tls.crt}], volumeMounts: [{name: github, mountPath: /github}]}]}}}"
+  pac rollout status deployment/pipelines-as-code-$part --timeout=5m
+  [ -z "$old" ] || pac wait --for=delete "pod/$old" --timeout=2m
+done
+
 test/pullrequests/gitea.sh "$dir" $port >"$dir/gitea.log" 2>&1 &
 gitea=$!
 trap '[ $? = 0 ] || tail "$dir/gitea.log"; kill $gitea && wait $gitea || true; rm -rf "$dir"' EXIT

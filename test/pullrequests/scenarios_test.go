@@ -1,6 +1,6 @@
 //go:build e2e
 
-// Package pullrequests tests Millrace with the real Pipelines-as-Code and Gitea. See run.sh.
+// Package pullrequests tests Millrace with the real Pipelines-as-Code and Gitea, and with stand-ins for GitHub and GitLab. See run.sh.
 package pullrequests
 
 import (
@@ -140,13 +140,14 @@ func TestDeletedPodFailsTheCheck(t *testing.T) {
 	p.expectSnippet("")
 }
 
+// Pipelines-as-Code quotes the task that completed first, and of those in one second, the first by name. That would be "build".
 func TestFailFastCommentNamesTheRealFailure(t *testing.T) {
 	p := scenario(t, "build", "lint")
 	commit := p.open(pipelineRun(failFast, task("build", ""), task("lint", "")))
 	p.expectStarted("build", "lint")
-	p.script("lint", "exit 7")
+	p.script("lint", "echo unused variable; exit 7")
 	p.expectCheck(commit, "pending failure")
-	p.expectSnippet("lint", "exited with code 7") // also if the comment quotes build, which ended in the same second
+	p.expectSnippet(`<b>lint</b> has the status <b>"StepFailed"`, "unused variable")
 }
 
 func TestPrestartedTaskDoesNotRunAfterAFailure(t *testing.T) {

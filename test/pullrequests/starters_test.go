@@ -20,10 +20,60 @@ import (
 	"millrace/test/util/testimage"
 )
 
-// starter returns the file that millrace init writes for a language.
-func starter(t *testing.T, language string) string {
+// starter returns the file that millrace init writes in a repository with these files.
+func starter(t *testing.T, files map[string]string, args ...string) string {
 	t.Helper()
-	return require.ReadFile(t, "../../internal/cli/cmd/initrepo/starters/"+language+".yaml")
+	dir := t.TempDir()
+	for name, text := range files {
+		require.WriteFile(t, filepath.Join(dir, name), text)
+	}
+	filetest.Shell(t, dir, `git init --quiet --initial-branch=main; "$MILLRACE" init `+strings.Join(args, " "))
+	return require.ReadFile(t, filepath.Join(dir, ".tekton/ci.yaml"))
+}
+
+// scriptStarter returns the starter whose task "test" runs test.sh.
+func scriptStarter(t *testing.T) string {
+	t.Helper()
+	return starter(t, nil, "script")
+}
+
+// The target branch has moved on since the pull request's branch left it. The test step has no login.
+func TestStarterComparesWithTheTargetBranch(t *testing.T) {
+	t.Parallel()
+	testimage.LoadGit(t)
+	for name, c := range map[string]struct{ fork, public bool }{
+		"private repository":           {},
+		"fork of a private repository": {fork: true},
+		"stranger's fork":              {fork: true, public: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newProject(t, "starter-")
+			author := p.owner
+			if c.public {
+				p.owner.call("PATCH", p.api, object{"private": false}, nil)
+			} else if c.fork {
+				p.owner.call("PUT", p.api+"/collaborators/stranger", object{"permission": "write"}, nil)
+			}
+			if c.fork {
+				author = login(t, "stranger", "all")
+				author.call("POST", p.api+"/forks", object{}, nil)
+			}
+			commit := p.push(author, map[string]string{".tekton/ci.yaml": scriptStarter(t), "test.sh": `
+test "$(git diff --name-only origin/main...HEAD | xargs)" = ".tekton/ci.yaml test.sh"
+git cat-file -e origin/main:later
+test ! -e later
+test ! -e /workspace/git-auth/git-provider-token
+`})
+			p.commit(p.owner, "main", "", map[string]string{"later": "text"})
+			p.propose(author)
+			if c.public {
+				p.expectComment("is not allowed")
+				p.comment("/ok-to-test")
+			}
+			p.expectCheck(commit, "pending success")
+		})
+	}
 }
 
 // realPath returns the file of a program on the PATH.
@@ -38,7 +88,7 @@ func TestStarterGivesEachEventTheRightColourAndCache(t *testing.T) {
 	t.Run("go", func(t *testing.T) {
 		t.Parallel()
 		root := filepath.Dir(filepath.Dir(realPath("go")))
-		image := testimage.WithDirectories(t, testimage.Debian(t, []string{"/usr/bin/git"}, nil), root+"/bin", root)
+		image := testimage.WithDirectories(t, testimage.Debian(t, []string{"/usr/bin/git", "/bin/bash"}, nil), root+"/bin", root)
 		playStarter(t, "go", "go-build", image, map[string]string{
 			"go.mod": "module app\n\ngo 1.24\n",
 			"app_test.go": fmt.Sprintf(`package app
@@ -50,18 +100,18 @@ func TestApp(t *testing.T) { if err := exec.Command("sh", "-c", %q).Run(); err !
 		t.Parallel()
 		dir, npm := t.TempDir(), filepath.Dir(filepath.Dir(realPath("npm")))
 		filetest.Shell(t, dir, `mkdir package; echo '{"name": "lib", "version": "1.0.0"}' >package/package.json; tar czf lib.tgz package`)
-		image := testimage.Debian(t, []string{"/usr/bin/env", realPath("node")}, map[string]string{
+		image := testimage.Debian(t, []string{"/usr/bin/env", "/bin/bash", realPath("node")}, map[string]string{
 			"usr/local/bin/npm": "#!/bin/sh\nexec node " + npm + "/bin/npm-cli.js \"$@\"\n",
 		})
 		playStarter(t, "npm", "npm", testimage.WithDirectories(t, image, "/usr/local/bin:"+filepath.Dir(realPath("node")), npm), map[string]string{
 			".npmrc": "audit=false\nupdate-notifier=false\n",
 			"package.json": fmt.Sprintf(`{"dependencies": {"lib": "http://%s/lib.tgz"}, "scripts": {"test": %q}}`,
-				serve(t, http.FileServer(http.Dir(dir))), check+" || { echo the app is broken; exit 1; }"),
+				serve(t, http.FileServer(http.Dir(dir))), check+" && echo 1 passed || { echo the app is broken; exit 1; }"),
 		})
 	})
 }
 
-var languageImage = regexp.MustCompile(`docker.io/library/(golang|node):\w+`)
+var languageImage = regexp.MustCompile(`docker.io/library/(golang|node):[\w.]+`)
 
 // playStarter runs a starter with this machine's tools, which image holds.
 func playStarter(t *testing.T, language, cache string, image v1.Image, files map[string]string) {
@@ -69,13 +119,13 @@ func playStarter(t *testing.T, language, cache string, image v1.Image, files map
 	const green, red = "pending success", "pending failure"
 	testimage.Load(t, image, "localhost/"+language+":tools")
 	p := newProject(t, "starter-")
-	files[".tekton/ci.yaml"] = languageImage.ReplaceAllString(starter(t, language), "localhost/"+language+":tools")
+	files[".tekton/ci.yaml"] = languageImage.ReplaceAllString(starter(t, files), "localhost/"+language+":tools")
 	var reasons []string
 	// expect waits for the next run. Its cache must be as described, and it must have no warning.
 	expect := func(event, commit, check, restored string) run {
 		t.Helper()
 		p.expectCheck(commit, check)
-		reasons = append(reasons, map[bool]string{true: "Completed", false: "Failed"}[strings.HasSuffix(check, "success")])
+		reasons = append(reasons, map[bool]string{true: "Succeeded", false: "Failed"}[strings.HasSuffix(check, "success")])
 		newest := p.expectRuns(reasons...)[len(reasons)-1]
 		described := p.millrace("describe", newest.Name)()
 		t.Log(event, "\n", described)
@@ -98,7 +148,7 @@ func playStarter(t *testing.T, language, cache string, image v1.Image, files map
 	p.script("test", "")
 	p.comment("/retest")
 	retest := expect("retest", fixed, red+" "+green, fromMain)
-	p.expectField("pipelineruns/"+retest.Name, "{.status.childReferences[*].pipelineTaskName}", "fetch-source test")
+	p.expectField("pipelineruns/"+retest.Name, "{.status.childReferences[*].pipelineTaskName}", "test")
 
 	p.owner.call("POST", fmt.Sprintf("%s/pulls/%d/merge", p.api, p.pull), object{"do": "merge"}, nil)
 	var main struct{ Commit struct{ ID string } }
@@ -122,8 +172,8 @@ func playStarter(t *testing.T, language, cache string, image v1.Image, files map
 	p.expectRuns(append(slices.Clone(reasons), "Running", "Running")...)
 	p.script("test", "")
 	p.expectCheck(forked, green)
-	reasons = append(reasons, "Completed")
-	require.Contains(t, p.millrace("describe", p.expectRuns(append(slices.Clone(reasons), "Completed")...)[len(reasons)-1].Name)(), fromMain)
+	reasons = append(reasons, "Succeeded")
+	require.Contains(t, p.millrace("describe", p.expectRuns(append(slices.Clone(reasons), "Succeeded")...)[len(reasons)-1].Name)(), fromMain)
 	expect("push beside the fork", pushed, green, fromMain)
 }
 
