@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make e2e WHAT=pull-requests: starts Gitea, and runs this directory's tests with the given go test flags.
 # The devcluster NAME must run Millrace and Pipelines-as-Code 0.54 or later. The approval tests also need manual-approval-gate.
-# The script turns on Millrace's alpha fields and cleanup, and overwrites require-mask-secrets and workspace-plain-http.
+# The script turns on Millrace's alpha fields, cleanup and registry mirror, and overwrites require-mask-secrets and workspace-plain-http.
 # It gives Pipelines-as-Code the guide's settings and a GitHub App, and makes it trust only the stand-in for GitHub. It undoes none of this.
 # MILLRACE names a command that is already built. TKN names the program tkn, if it is not on the PATH.
 set -euo pipefail
@@ -22,7 +22,7 @@ system patch configmap config-defaults --patch '{"data": {"workspace-plain-http"
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
 system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
-system set env deployment/millrace-controller PRUNE_INTERVAL=5s
+system set env deployment/millrace-controller PRUNE_INTERVAL=5s REGISTRY_MIRROR=http://10.99.0.1:5000
 system rollout status deployment/millrace-controller --timeout=5m
 
 dir=$(mktemp -d) port=3900

@@ -89,7 +89,7 @@ func TestStarterGivesEachEventTheRightColourAndCache(t *testing.T) {
 		t.Parallel()
 		root := filepath.Dir(filepath.Dir(realPath("go")))
 		image := testimage.WithDirectories(t, testimage.Debian(t, []string{"/usr/bin/git", "/bin/bash"}, nil), root+"/bin", root)
-		playStarter(t, "go", "go-build", image, map[string]string{
+		playStarter(t, "go", "go-build", "hit from pull request", image, map[string]string{
 			"go.mod": "module app\n\ngo 1.24\n",
 			"app_test.go": fmt.Sprintf(`package app
 import ("os/exec"; "testing")
@@ -103,7 +103,8 @@ func TestApp(t *testing.T) { if err := exec.Command("sh", "-c", %q).Run(); err !
 		image := testimage.Debian(t, []string{"/usr/bin/env", "/bin/bash", realPath("node")}, map[string]string{
 			"usr/local/bin/npm": "#!/bin/sh\nexec node " + npm + "/bin/npm-cli.js \"$@\"\n",
 		})
-		playStarter(t, "npm", "npm", testimage.WithDirectories(t, image, "/usr/local/bin:"+filepath.Dir(realPath("node")), npm), map[string]string{
+		image = testimage.WithDirectories(t, image, "/usr/local/bin:"+filepath.Dir(realPath("node")), npm)
+		playStarter(t, "npm", "npm", "hit from pull request", image, map[string]string{
 			".npmrc": "audit=false\nupdate-notifier=false\n",
 			"package.json": fmt.Sprintf(`{"dependencies": {"lib": "http://%s/lib.tgz"}, "scripts": {"test": %q}}`,
 				serve(t, http.FileServer(http.Dir(dir))), check+" && echo 1 passed || { echo the app is broken; exit 1; }"),
@@ -113,8 +114,10 @@ func TestApp(t *testing.T) { if err := exec.Command("sh", "-c", %q).Run(); err !
 
 var languageImage = regexp.MustCompile(`docker.io/library/(golang|node):[\w.]+`)
 
-// playStarter runs a starter with this machine's tools, which image holds.
-func playStarter(t *testing.T, language, cache string, image v1.Image, files map[string]string) {
+const fromMain = "hit from branch main"
+
+// playStarter runs a starter with this machine's tools, which image holds. afterFailure describes the cache of a pull request's run after a red one.
+func playStarter(t *testing.T, language, cache, afterFailure string, image v1.Image, files map[string]string) {
 	t.Helper()
 	const green, red = "pending success", "pending failure"
 	testimage.Load(t, image, "localhost/"+language+":tools")
@@ -133,7 +136,6 @@ func playStarter(t *testing.T, language, cache string, image v1.Image, files map
 		require.Equal(t, p.kubectl("get", "pipelineruns,taskruns", "-o", `jsonpath={.items[*].status.annotations.millrace\.dev/warnings}`), "")
 		return newest
 	}
-	const fromMain = "hit from branch main"
 	expect("push", p.commit(p.owner, "main", "", files), green, "miss")
 
 	broken := p.commit(p.owner, "main", "topic", map[string]string{"bug": ""})
@@ -144,10 +146,10 @@ func playStarter(t *testing.T, language, cache string, image v1.Image, files map
 	// The author replaces the commit. The test of the new one is flaky.
 	p.script("test", "exit 1")
 	fixed := p.forcePush("topic")
-	expect("force push", fixed, red, fromMain)
+	expect("force push", fixed, red, afterFailure)
 	p.script("test", "")
 	p.comment("/retest")
-	retest := expect("retest", fixed, red+" "+green, fromMain)
+	retest := expect("retest", fixed, red+" "+green, afterFailure)
 	p.expectField("pipelineruns/"+retest.Name, "{.status.childReferences[*].pipelineTaskName}", "test")
 
 	p.owner.call("POST", fmt.Sprintf("%s/pulls/%d/merge", p.api, p.pull), object{"do": "merge"}, nil)
