@@ -77,7 +77,8 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 		},
 		"bad image": {with(image, "image: Not/An:Image"), "", []string{"Not/An:Image"}, []string{"Not/An:Image"}},
 		"missing result": {
-			with(steps, "        results: [{name: version}]\n"+steps) + otherTask("params: [{name: in, value: $(tasks.test.results.version)}], ", "true") + list,
+			with(steps, "        results: [{name: version}]\n"+steps) +
+				otherTask("params: [{name: in, value: $(tasks.test.results.version)}], ", "true") + list,
 			"true", []string{"other: PipelineValidationFailed", "version"}, []string{"result", "version"},
 		},
 		"missing Secret in env": {

@@ -74,7 +74,7 @@ func (g gitLab) createStatus(r *http.Request) (int, any) {
 	switch err := json.NewDecoder(r.Body).Decode(&status); {
 	case err != nil:
 		return g.reject(http.StatusBadRequest, err.Error())
-	case !slices.Contains([]string{"pending", "running", "success", "failed", "canceled", "skipped"}, status.State): //nolint:misspell // GitLab's spelling
+	case !slices.Contains([]string{"pending", "running", "success", "failed", "canceled", "skipped"}, status.State):
 		return g.reject(http.StatusBadRequest, "state does not have a valid value")
 	case longerThan(255, status.Description), longerThan(255, status.Link):
 		return g.reject(http.StatusBadRequest, "description and target_url are limited to 255 characters")
