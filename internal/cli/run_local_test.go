@@ -103,3 +103,15 @@ func TestRerunOfAnUploadWarnsOrRefuses(t *testing.T) {
 		}
 	}
 }
+
+func TestMessagesShowAPlaceholderInANameAsWritten(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const run = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: "%s-{{ pull_request_number }}",
+		annotations: {pipelinesascode.tekton.dev/on-event: "[pull_request]"}}, spec: {pipelineRef: {name: p}}}`
+	require.WriteFile(t, ".tekton/a.yaml", fmt.Sprintf(run, "a"))
+	_, _, errOut := runCLI(t, nil, "run", "--dry-run", "--clone-task=none")
+	require.Contains(t, errOut, `Running PipelineRun "a-{{ pull_request_number }}"`)
+	require.WriteFile(t, ".tekton/b.yaml", fmt.Sprintf(run, "b"))
+	_, _, errOut = runCLI(t, nil, "run", "-f", ".tekton", "--dry-run")
+	require.Contains(t, errOut, "pipelinerun/b-{{ pull_request_number }}")
+}

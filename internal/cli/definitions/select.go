@@ -159,10 +159,10 @@ func NameOf(o *lint.Object) string {
 	return cmp.Or(o.Name, strings.TrimRight(o.Typed.GetGenerateName(), "-"))
 }
 
-func choiceOf(o *lint.Object) string { return strings.ToLower(o.Kind) + "/" + NameOf(o) }
+func choiceOf(o *lint.Object) string { return strings.ToLower(o.Kind) + "/" + o.Unmask(NameOf(o)) }
 
 // Describe returns an object's kind and name, for messages.
-func Describe(o *lint.Object) string { return fmt.Sprintf("%s %q", o.Kind, NameOf(o)) }
+func Describe(o *lint.Object) string { return fmt.Sprintf("%s %q", o.Kind, o.Unmask(NameOf(o))) }
 
 func listChoices(objects []*lint.Object) string {
 	return indented(collect.Map(objects, func(o *lint.Object) string { return fmt.Sprintf("%s (%s)", choiceOf(o), o.Position()) }))

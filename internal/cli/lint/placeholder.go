@@ -97,6 +97,12 @@ func dropPlaceholderTimeouts(object map[string]any) {
 // Placeholders returns the names of the placeholders in the object's document, in no fixed order.
 func (o *Object) Placeholders() []string { return slices.Collect(maps.Values(o.document.placeholders)) }
 
+// Unmask is like Inputs.Unmask, for a text from o.
+func (o *Object) Unmask(text string) string {
+	restored, _ := (&Inputs{Objects: []*Object{o}}).Unmask(text)
+	return restored
+}
+
 // Unmask turns the tokens in text back into {{ NAME }} placeholders, and also returns the sorted names.
 // A token is the generated word that Load leaves in place of a placeholder that has no value.
 func (in *Inputs) Unmask(text string) (restored string, missing []string) {
