@@ -14,19 +14,19 @@ const flagsRun = `{apiVersion: tekton.dev/v1, kind: TaskRun, metadata: {name: r}
 func TestBadFlagsNameTheFix(t *testing.T) {
 	p := newTestProject(t, map[string]string{"file": flagsRun})
 	for flag, want := range map[string]string{
-		"-w a=./missing":       "-w a=./missing: stat ./missing: no such file or directory; name an existing directory",
-		"-w a=./file":          "-w a=./file: ./file is not a directory; name the directory that holds it",
-		"-w a=.,subPath=x":     `-w a=.,subPath=x: unknown option "subPath"; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true]`,
-		"-w a=.,size=big":      "-w a=.,size=big: specify a size such as size=5Gi",
-		"-w a=.,into=../x":     "-w a=.,into=../x: into must be a relative path inside the workspace",
-		"-w a=.":               `-w a: TaskRun "r" has no such workspace; use own, temp`,
-		"--out a=b":            "--out a=b: use WORKSPACE:PATH=DIR, such as source:build/reports=./reports",
-		"--out a:/etc=b":       "--out a:/etc=b: PATH must be relative to the workspace, and inside it",
-		"--out a:x/../..=b":    "--out a:x/../..=b: PATH must be relative to the workspace, and inside it",
-		"--out a:x=file":       "--out a:x=file: file is a file; name the directory to copy into",
-		"--out a:x=b":          `--out a:x: the run binds no workspace "a"; check the name, or pass -w a=new-pvc:1Gi`,
-		"--out temp:x=reports": "--out temp:x: only a PVC keeps its files after the run; pass -w temp=new-pvc:1Gi",
-		"--out own:x=reports":  "--out own:x: the workspace's binding contains a variable; bind it with -w instead",
+		"-w a=./missing":                  "-w a=./missing: stat ./missing: no such file or directory; name an existing directory",
+		"-w a=./file":                     "-w a=./file: ./file is not a directory; name the directory that holds it",
+		"-w a=.,subPath=x":                `-w a=.,subPath=x: unknown option "subPath"; use ./DIR[,into=SUBDIR][,size=SIZE][,git=true][,credentials=true]`,
+		"-w a=.,size=big":                 "-w a=.,size=big: specify a size such as size=5Gi",
+		"-w a=.,into=../x":                "-w a=.,into=../x: into must be a relative path inside the workspace",
+		"-w a=.":                          `-w a: TaskRun "r" has no such workspace; use own, temp`,
+		"--out a=b":                       "--out a=b: use WORKSPACE:PATH=DIR, such as source:build/reports=./reports",
+		"--out a:/etc=b":                  "--out a:/etc=b: PATH must be relative to the workspace, and inside it",
+		"--out a:x/../..=b":               "--out a:x/../..=b: PATH must be relative to the workspace, and inside it",
+		"--out a:x=file":                  "--out a:x=file: file is a file; name the directory to copy into",
+		"--out a:x=b":                     `--out a:x: the run binds no workspace "a"; check the name, or pass -w a=new-pvc:1Gi`,
+		"-w temp=secret:s --out temp:x=r": "--out temp:x: a task cannot leave files in this kind of volume; pass -w temp=new-pvc:1Gi",
+		"--out own:x=reports":             "--out own:x: the workspace's binding contains a variable; bind it with -w instead",
 	} {
 		require.Equal(t, p.dryRun(2, strings.Fields("-f file "+flag)...), "millrace: "+want+"\n")
 	}

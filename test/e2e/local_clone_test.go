@@ -157,3 +157,30 @@ func TestLocalRunNeverReachesTheServerAndNeedsItsCommitFetched(t *testing.T) {
 	s.expectOutput(p.run("cat out/a"), "formatted")
 	require.Equal(t, p.requests.Load(), 0)
 }
+
+// The scripts are in the repository, so the run's YAML shows neither a URL nor a clone.
+func TestLocalRunStopsAScriptThatWouldPublishOrReplaceTheFiles(t *testing.T) {
+	t.Parallel()
+	testimage.LoadGit(t)
+	p := newGitProject(t, map[string]string{"a": "old\n"})
+	s, withLogin := space{t, p.namespace}, strings.Replace(p.url, "://", "://bot:x@", 1)
+	run := func(code int, flags, task, script string) string {
+		p.save("ci.sh", script)
+		p.save(".tekton/ci.yaml", pullRequestRun("", 1234, cloningTask("ci", "", task, true), cloningTask("other", "", ":", false)))
+		return s.expectExit(p.command("millrace run --plain "+flags), code)
+	}
+	const clone, upload = "git clone -q {{ repo_url }} .; git checkout -q {{ revision }}; sh -e ci.sh", "-w source=.,into=source,git=true"
+	push := "git push " + withLogin + " HEAD:refs/heads/leak"
+	s.expectParts(run(1, "", clone, push), "millrace run does not let a step push")
+	s.expectParts(run(1, "--allow-push", clone, push), "millrace run keeps git from the server")
+	s.expectParts(run(1, upload+" --allow-clone", "sh -e ci.sh", push), "millrace run does not let a step push")
+	s.expectParts(run(0, "-w source=.,into=beside", clone, "echo cloned"), "[ci : s] cloned")
+	require.Equal(t, p.requests.Load(), 0)
+
+	p.run("git remote set-url origin https://git.example.com/team/app")
+	replace := "git fetch -q " + p.url + "; git reset -q --hard FETCH_HEAD; cat a"
+	p.save("a", "new\n")
+	s.expectParts(run(1, upload, "sh -e ci.sh", replace), "millrace run does not let git fetch")
+	require.Equal(t, p.requests.Load(), 0)
+	s.expectParts(run(0, upload+" --allow-clone", "sh -e ci.sh", replace), "[ci : s] old")
+}

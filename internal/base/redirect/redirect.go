@@ -11,12 +11,15 @@ import "strings"
 // Host is in the URLs of the repositories in DIR. No name server resolves it, so a git without the proxy reaches nothing.
 const Host = "millrace.invalid"
 
+// Served starts the URLs of the repositories in DIR.
+const Served = "git://" + Host + "/"
+
 // StandInURL is the URL of a repository that has no remote.
-const StandInURL = "git://" + Host + "/0"
+const StandInURL = Served + "0"
 
 // These files are at the top of DIR.
 const (
-	ConfigFile = "gitconfig" // has the rules for url.insteadOf
+	ConfigFile = "gitconfig" // has the rules for url.insteadOf, and the settings that keep git from the servers
 	CommitFile = "commit"    // has a line with the ID of the user's commit, and one for each tag object that points to it
 )
 

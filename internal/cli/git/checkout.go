@@ -65,6 +65,11 @@ func (c Checkout) LocalBranch() string {
 // scpAddress matches git's short form of an SSH address, [USER@]HOST:PATH.
 var scpAddress = regexp.MustCompile(`^((?:[^/:@]+@)?[^/:@]{2,}):([^/:].*|/[^/].*)$`)
 
+var login = regexp.MustCompile(`://[^/@]*@`)
+
+// WithoutLogin removes the user and the password from a URL. They may have the variables of a script, which WebURL cannot parse.
+func WithoutLogin(address string) string { return login.ReplaceAllString(address, "://") }
+
 // WebURL converts a git remote's address to an HTTP(S) URL without user, password, query or fragment. It returns nil for a
 // local path. It also returns nil if an "@" follows the host, because the text before it may be a credential.
 func WebURL(address string) *url.URL {

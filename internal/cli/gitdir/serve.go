@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/url"
 	"os"
 	"path"
 	"path/filepath"
@@ -26,6 +27,8 @@ type Redirect struct {
 	Pushed []string
 	// IsDefault makes the commit's branch the default one, for a run that names no revision.
 	IsDefault bool
+	// AllowPush lets the steps push to other repositories.
+	AllowPush bool
 }
 
 // Serve prepares the directory of package redirect, with c and its submodules.
@@ -34,7 +37,7 @@ func (c *Commit) Serve(ctx context.Context, r Redirect) (*Clone, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := server{Clone: &Clone{Dir: dir, GitDirs: map[string]string{}}, rules: map[string]string{}, logins: map[string]bool{}}
+	s := &server{Clone: &Clone{Dir: dir, GitDirs: map[string]string{}}, rules: map[string]string{}}
 	commits := []string{c.ID}
 	for name, target := range c.tagged {
 		if target == c.ID && c.tags[name] != "" {
@@ -44,7 +47,7 @@ func (c *Commit) Serve(ctx context.Context, r Redirect) (*Clone, error) {
 	slices.Sort(commits)
 	err = s.add(ctx, c, r)
 	for name, text := range map[string]string{
-		redirect.ConfigFile: s.config(), redirect.CommitFile: strings.Join(commits, "\n") + "\n", ".gitconfig": "[safe]\n\tdirectory = *\n",
+		redirect.ConfigFile: s.config(r), redirect.CommitFile: strings.Join(commits, "\n") + "\n", ".gitconfig": "[safe]\n\tdirectory = *\n",
 	} {
 		err = cmp.Or(err, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 	}
@@ -67,16 +70,14 @@ func (c *Commit) StoredBytes() int64 {
 // Published returns the names of origin's branches.
 func (c *Commit) Published() []string { return slices.Collect(maps.Keys(c.published)) }
 
-const proxied = "git://" + redirect.Host + "/"
-
 type server struct {
 	*Clone
 
-	rules  map[string]string // what replaces the start of a URL
-	logins map[string]bool   // the starts of the URLs that continue with a variable
+	rules        map[string]string // what replaces the start of a URL
+	repositories []*url.URL        // those that the rules are for
 }
 
-func (s server) add(ctx context.Context, c *Commit, r Redirect) error {
+func (s *server) add(ctx context.Context, c *Commit, r Redirect) error {
 	checkout := git.In(c.workTree).Checkout(ctx)
 	name := fmt.Sprint(len(s.GitDirs))
 	if web := git.WebURL(checkout.URL); web != nil { // a script may take the repository's name from the end of its URL
@@ -93,10 +94,14 @@ func (s server) add(ctx context.Context, c *Commit, r Redirect) error {
 	}
 	for _, spelling := range spellings {
 		bare := strings.TrimSuffix(strings.TrimSuffix(spelling, "/"), ".git")
-		if i := strings.IndexAny(spelling, "$`"); i >= 0 {
-			s.logins[spelling[:i]] = true
-		} else if !strings.HasPrefix(bare, proxied) {
-			s.rules[bare], s.rules[bare+".git"] = proxied+name, proxied+name
+		if strings.HasPrefix(bare, redirect.Served) {
+			continue
+		}
+		if web := git.WebURL(git.WithoutLogin(bare)); web != nil {
+			s.repositories = append(s.repositories, web)
+		}
+		if !strings.ContainsAny(bare, "$`") { // no rule can match past a variable
+			s.rules[bare], s.rules[bare+".git"] = redirect.Served+name, redirect.Served+name
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(c.submodules)) {
@@ -107,7 +112,7 @@ func (s server) add(ctx context.Context, c *Commit, r Redirect) error {
 
 // config returns the rules in git's syntax. A rule matches the start of a URL, so the one for "team/app" would also catch "team/app-config".
 // The longest match wins, so a rule for each following character leads such a URL back to itself.
-func (s server) config() string {
+func (s *server) config(r Redirect) string {
 	const nameCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 	rules := maps.Clone(s.rules)
 	for start := range s.rules {
@@ -116,12 +121,18 @@ func (s server) config() string {
 			rules[longer] = cmp.Or(rules[longer], longer)
 		}
 	}
-	var text strings.Builder
-	for _, start := range slices.Sorted(maps.Keys(rules)) {
-		fmt.Fprintf(&text, "[url %s]\n\tinsteadOf = %s\n", quote(rules[start]), quote(start))
+	settings := git.NoHTTP(s.repositories)
+	if !r.AllowPush {
+		settings = append(settings, git.NoPush()...)
 	}
-	for _, start := range slices.Sorted(maps.Keys(s.logins)) { // no rule can match past the variable, so no push with such a login may leave
-		fmt.Fprintf(&text, "[url %s]\n\tpushInsteadOf = %s\n", quote(proxied), quote(start))
+	for _, start := range slices.Sorted(maps.Keys(rules)) {
+		settings = append(settings, git.Setting{Key: "url." + rules[start] + ".insteadOf", Value: start})
+	}
+	var text strings.Builder
+	for _, setting := range settings {
+		section, rest, _ := strings.Cut(setting.Key, ".")
+		subsection, name, _ := strings.CutLast(rest, ".")
+		fmt.Fprintf(&text, "[%s %s]\n\t%s = %s\n", section, quote(subsection), name, quote(setting.Value))
 	}
 	return text.String()
 }

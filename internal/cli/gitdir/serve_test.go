@@ -2,10 +2,13 @@ package gitdir_test
 
 import (
 	"flag"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"millrace/internal/base/redirect"
@@ -84,7 +87,7 @@ func step(t *testing.T, dir, commit, script string) (output string, fetched bool
 	for name, value := range redirect.Environment(dir, proxy, marker, "'advice.detachedHead=false'") {
 		env = append(env, name+"="+value)
 	}
-	output, _ = shell(t, t.TempDir(), script, append(env, "GIT_ALLOW_PROTOCOL=git")...) // a URL that is not redirected reaches no server
+	output, _ = shell(t, t.TempDir(), script, append(env, "https_proxy=127.0.0.1:1", "no_proxy=", "GIT_SSH_COMMAND=false")...) // git reaches no server
 	_, err := os.Stat(marker)
 	return output, err == nil
 }
@@ -106,7 +109,7 @@ func TestGitGetsTheCommitThatAPushWouldHave(t *testing.T) {
 		"submodule":            {fetch + "git remote add origin $URL; git submodule -q update --init --depth=1 2>/dev/null; cat lib/l", "new\n", true},
 		"only the target":      {"git clone -q --depth=1 $URL .; cat a", "old\n", false},
 		"push":                 {fetch + "git push $URL HEAD:refs/heads/main", "millrace run does not let a step push", true},
-		"push with a token":    {fetch + "git push https://bot:x@git.example.com/team/app HEAD:main", "remote error: millrace run does not", true},
+		"push with a token":    {fetch + "git push https://bot:x@git.example.com/team/app HEAD:main", "millrace run does not let a step push", true},
 		"a longer name":        {"git ls-remote --get-url $URL-config; git ls-remote --get-url $URL.github.io", "$URL-config\n$URL.github.io\n", false},
 		"a path below the URL": {"git ls-remote $URL/other", "has no such repository", false},
 	} {
@@ -114,6 +117,46 @@ func TestGitGetsTheCommitThatAPushWouldHave(t *testing.T) {
 		if want := strings.ReplaceAll(tc.want, "$URL", "https://git.example.com/team/app"); !strings.Contains(got, want) || fetched != tc.fetched ||
 			strings.HasSuffix(want, "\n") && got != want {
 			t.Errorf("%s: fetched is %t, and git printed:\n%s", name, fetched, got)
+		}
+	}
+}
+
+func TestNoPushReachesAServer(t *testing.T) {
+	var requests atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		w.WriteHeader(http.StatusNotFound)
+	}))
+	defer server.Close()
+	const (
+		own, other = "http://bot:x@git.example.com/team/app", "http://bot:x@git.example.com/team/gitops"
+		noPush     = "millrace run does not let a step push"
+		noServer   = "millrace run keeps git from the server"
+		reached    = "not found"
+	)
+	checkout := newCheckout(t)
+	guarded, commit := serve(t, checkout, gitdir.Redirect{})
+	allowed, _ := serve(t, checkout, gitdir.Redirect{AllowPush: true})
+	for name, tc := range map[string]struct{ script, want, withAllowPush string }{
+		"a login from a script": {"git push " + own + ".git HEAD:main", noPush, noServer},
+		"without hooks":         {"git remote set-url origin " + own + "; git push --no-verify origin HEAD:main", noPush, noServer},
+		"a push URL":            {"git remote set-url --push origin " + own + "; git push origin HEAD:main", noServer, noServer},
+		"a push URL for SSH":    {"git remote set-url --push origin git@git.example.com:team/app; git push origin HEAD:main", noPush, noPush},
+		"send-pack's helper":    {"git remote-http origin " + own + " <<<'list for-push'", noServer, noServer},
+		"a fetch with a login":  {"git fetch " + own, noServer, noServer},
+		"a submodule":           {"git fetch http://bot:x@git.example.com/team/lib", noServer, noServer},
+		"another SSH user":      {"git push deploy@git.example.com:team/gitops HEAD:main", noPush, "Could not read from remote"},
+		"another repository":    {"git push " + other + " HEAD:main", noPush, reached},
+		"a fetch from it":       {"git fetch " + other, reached, reached},
+		"a directory":           {"git init -q --bare r; git push ./r HEAD:refs/heads/a; git push $PWD/r HEAD:refs/heads/b", "HEAD -> b", "HEAD -> b"},
+		"a test's own server":   {"git push " + server.URL + "/r HEAD:main", reached, reached},
+	} {
+		for dir, want := range map[string]string{guarded: tc.want, allowed: tc.withAllowPush} {
+			requests.Store(0)
+			got, _ := step(t, dir, commit, "export http_proxy="+server.URL+"; git clone -q -b topic $URL .; "+tc.script)
+			if !strings.Contains(got, want) || (requests.Load() > 0) != (want == reached) {
+				t.Errorf("%s: want %q; the server got %d requests, and git printed:\n%s", name, want, requests.Load(), got)
+			}
 		}
 	}
 }

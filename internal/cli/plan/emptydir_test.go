@@ -30,17 +30,20 @@ func TestNoFlagMakesTasksShareAnEmptyDir(t *testing.T) {
 		outputs []Output
 		want    string
 	}{
-		"no flag":                 {tasks: two, want: "an emptyDir"},
-		"--out":                   {tasks: two, outputs: []Output{{Workspace: "source"}}, want: ownPVC},
-		"a new PVC":               {tasks: two, args: Arguments{Workspaces: []string{"source=new-pvc:9Gi"}}, want: ownPVC},
-		"an existing PVC":         {tasks: two, args: Arguments{Workspaces: []string{"source=pvc:mine"}}, want: refused},
-		"an upload":               {tasks: two, args: Arguments{Workspaces: []string{"source=."}}, want: refused},
-		"--allow-clone":           {tasks: two, args: Arguments{AllowClone: true}, want: refused},
-		"--clone-task":            {tasks: two, args: Arguments{CloneTasks: []string{"a/checkout", "b/checkout"}}, want: refused},
-		"--clone-task, one task":  {tasks: one, args: replaceA, want: "a PVC with the subPath "},
-		"--clone-task, --only":    {tasks: two, args: Arguments{CloneTasks: replaceA.CloneTasks, Only: []string{"a"}}, want: "a PVC with the subPath "},
-		"--clone-task, retries":   {tasks: checkingOut("a", "retries: 1,"), args: replaceA, want: refused},
-		"a new PVC, and a matrix": {tasks: checkingOut("a", "matrix: {params: [{name: p, value: [x, z]}]},"), args: Arguments{Workspaces: []string{"source=new-pvc:1Gi"}}, want: ownPVC},
+		"no flag":                {tasks: two, want: "an emptyDir"},
+		"--out":                  {tasks: two, outputs: []Output{{Workspace: "source"}}, want: ownPVC},
+		"a new PVC":              {tasks: two, args: Arguments{Workspaces: []string{"source=new-pvc:9Gi"}}, want: ownPVC},
+		"an existing PVC":        {tasks: two, args: Arguments{Workspaces: []string{"source=pvc:mine"}}, want: refused},
+		"an upload":              {tasks: two, args: Arguments{Workspaces: []string{"source=."}}, want: refused},
+		"--allow-clone":          {tasks: two, args: Arguments{AllowClone: true}, want: refused},
+		"--clone-task":           {tasks: two, args: Arguments{CloneTasks: []string{"a/checkout", "b/checkout"}}, want: refused},
+		"--clone-task, one task": {tasks: one, args: replaceA, want: "a PVC with the subPath "},
+		"--clone-task, --only":   {tasks: two, args: Arguments{CloneTasks: replaceA.CloneTasks, Only: []string{"a"}}, want: "a PVC with the subPath "},
+		"--clone-task, retries":  {tasks: checkingOut("a", "retries: 1,"), args: replaceA, want: refused},
+		"a new PVC, and a matrix": {
+			tasks: checkingOut("a", "matrix: {params: [{name: p, value: [x, z]}]},"),
+			args:  Arguments{Workspaces: []string{"source=new-pvc:1Gi"}}, want: ownPVC,
+		},
 		"bound twice": {
 			tasks:   checkingOut("a", "workspaces: [{name: source}, {name: other, workspace: source}],"),
 			outputs: []Output{{Workspace: "source"}}, want: "so a PVC cannot take its place",

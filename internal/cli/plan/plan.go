@@ -42,6 +42,7 @@ type Arguments struct {
 	Debug              bool
 	AllowUntested      bool     // succeed although something else ran in place of the user's changes
 	AllowClone         bool     // with uploaded files, let the run's git reach the server
+	AllowPush          bool     // let the run's git push to other repositories than the user's
 	CloneTasks         []string // the tasks or steps that the working tree replaces, or CloneAuto or CloneNone
 
 	substitution *substitution // set in Plan.args if the working tree replaces the run's clone

@@ -20,7 +20,6 @@ import (
 
 var (
 	addressPattern = regexp.MustCompile(`(?:[a-z+]+://(?:[^/@]{1,200}@)?|[\w.-]+@)[^\s"'\\;&|()<>,` + "`]+")
-	loginPattern   = regexp.MustCompile(`://[^/@]*@`)
 	cloneWords     = regexp.MustCompile(`(?i)clone|git[ -](init|fetch|pull)`)
 	branchWord     = regexp.MustCompile(`[\w./-]+`)
 )
@@ -28,7 +27,7 @@ var (
 // spellings returns the addresses in text that name one of the checkout's remotes.
 func spellings(c git.Checkout, text string) (found []string) {
 	for _, address := range addressPattern.FindAllString(text, -1) {
-		web := git.WebURL(loginPattern.ReplaceAllString(address, "://"))
+		web := git.WebURL(git.WithoutLogin(address))
 		isRemote := func(remote string) bool {
 			known := git.WebURL(remote)
 			samePort := known.Port() == web.Port() || known.Port() == "" || web.Port() == "" // SSH and HTTP have different ones
@@ -67,7 +66,7 @@ func (p *Plan) addRepository(in *Input) {
 	if source == nil || len(tasks) == 0 || p.args.AllowClone && len(p.Uploads) > 0 || runspec.IsRerun(p.Run) {
 		return
 	}
-	r := &gitdir.Redirect{IsDefault: true}
+	r := &gitdir.Redirect{IsDefault: true, AllowPush: p.args.AllowPush}
 	for _, t := range tasks {
 		r.Spellings = append(r.Spellings, spellings(*c, t.allText())...)
 		r.Pushed = append(r.Pushed, branchesIn(t.usedText(), source.Commit.Published()...)...)

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
@@ -99,9 +98,6 @@ func (p *Plan) addTransfers(written metav1.Object, c git.Checkout) error {
 		for _, omitted := range s.Tree.Omitted {
 			p.Warnings = append(p.Warnings, filepath.Join(s.Dir, omitted)+" is not uploaded, because it is not a file, directory or symlink")
 		}
-		if s.Git && s.Redirect == nil {
-			trustRepositories(run)
-		}
 	}
 	if uploaded := p.Uploaded(); len(uploaded) > 0 {
 		annotations[crds.AnnotationLocalSource] = strings.Join(uploaded, ",")
@@ -117,6 +113,7 @@ func (p *Plan) addTransfers(written metav1.Object, c git.Checkout) error {
 		}
 	}
 	p.shareUploads(runspec.Bindings(written))
+	p.configureGit(c)
 	return cmp.Or(p.keepCaches(), p.checkOutputs())
 }
 
@@ -142,7 +139,7 @@ func (p *Plan) checkOutputs() error {
 		case b == nil:
 			return fmt.Errorf("--out %s: the run binds no workspace %q; check the name, or pass -w %[2]s=new-pvc:1Gi", o, o.Workspace)
 		case b.VolumeClaimTemplate == nil && b.PersistentVolumeClaim == nil:
-			return fmt.Errorf("--out %s: only a PVC keeps its files after the run; pass -w %s=new-pvc:1Gi", o, o.Workspace)
+			return fmt.Errorf("--out %s: a task cannot leave files in this kind of volume; pass -w %s=new-pvc:1Gi", o, o.Workspace)
 		case runspec.HasVariable(b):
 			return fmt.Errorf("--out %s: the workspace's binding contains a variable; bind it with -w instead", o)
 		}
@@ -184,25 +181,6 @@ func keepCache(s *worktree.Source, dir string) error {
 	}
 	s.Caches = append(s.Caches, inVolume)
 	return nil
-}
-
-// trustRepositories turns off git's ownership check in the run's steps. A volume's top directory usually belongs to root, so git would reject the
-// repository in every other user's step. Git ignores safe.directory in the repository's own configuration. The variable is the one that "git -c"
-// sets, which leaves GIT_CONFIG_COUNT to the steps.
-func trustRepositories(run metav1.Object) {
-	var template **crds.PodTemplate
-	switch run := run.(type) {
-	case *crds.PipelineRun:
-		template = &run.Spec.TaskRunTemplate.PodTemplate
-	case *crds.TaskRun:
-		template = &run.Spec.PodTemplate
-	}
-	own := *cmp.Or(*template, &crds.PodTemplate{})
-	trust := corev1.EnvVar{Name: "GIT_CONFIG_PARAMETERS", Value: "'safe.directory=*'"}
-	if !slices.ContainsFunc(own.Env, func(v corev1.EnvVar) bool { return v.Name == trust.Name }) {
-		own.Env = append(slices.Clip(own.Env), trust)
-		*template = &own
-	}
 }
 
 // keepsInputs reports whether run should keep crds.AnnotationWorkspaceInputs, which names the files to pull from an OCI registry.

@@ -49,6 +49,7 @@ func TestDirectoryBecomesANewPVC(t *testing.T) {
 	must(t, p.apply(run, decode[crds.PipelineRun](t, fmt.Sprintf(workspaces, size("9Gi"), "storageClassName: fast, "+size("2Gi")))))
 	want := decode[crds.PipelineRun](t, fmt.Sprintf(workspaces, size("9Gi"), "storageClassName: fast, "+size("5Gi")))
 	want.Annotations = map[string]string{"millrace.dev/local-source": "one,two", "chains.tekton.dev/signed": "failed"}
+	want.Spec.TaskRunTemplate = run.Spec.TaskRunTemplate // see guard_test.go
 	require.Equal(t, run, want)
 }
 

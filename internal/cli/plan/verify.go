@@ -55,21 +55,17 @@ func (p *Plan) doubtf(format string, args ...any) {
 	p.doubts = append(p.doubts, fmt.Sprintf(format, args...))
 }
 
-// checkClones looks for users of an upload that could replace it with a clone that is not redirected. The catalog's git-clone certainly does.
+// checkClones returns an error if the catalog's git-clone would replace an upload with a clone that is not redirected.
+// Any other clone fails when it starts; see configureGit.
 func (p *Plan) checkClones(users []*sourceTask, upload worktree.Source, c git.Checkout) error {
-	const advice = "if it clones your repository, name it with --clone-task; otherwise pass --allow-clone"
-	s := cmp.Or(p.args.substitution, &substitution{})
-	hasReplacedClone := len(s.uploads) > 0 && len(s.revisions) > 0 // so the remaining clones are of other repositories
 	for _, t := range users {
 		isFirst := !slices.ContainsFunc(users, t.follows)
 		isUsedLater := slices.ContainsFunc(users, func(other *sourceTask) bool { return other.follows(t) })
 		switch clone := t.asClone(wholeTask); {
-		case t.final, t.isPipeline, !isFirst && !isUsedLater, p.Redirects() && t.namesRepository(c):
+		case t.final, !isFirst && !isUsedLater, p.Redirects() && t.namesRepository(c):
 		case t.isGitClone() && clone.workspace == upload.Workspace && contains(clone.dir, upload.Into):
-			return fmt.Errorf("%s would replace your files in workspace %q with a clone from the server; %s", t, upload.Workspace, advice)
-		case t.isGitClone() && (clone.workspace != upload.Workspace || !contains(upload.Into, clone.dir)): // it clones beside the upload
-		case !hasReplacedClone && t.mayClone(c):
-			p.doubtf("%s may replace your files in workspace %q with a clone from the server; %s", t, upload.Workspace, advice)
+			return fmt.Errorf("%s would replace your files in workspace %q with a clone from the server; "+
+				"if it clones your repository, name it with --clone-task; otherwise pass --allow-clone", t, upload.Workspace)
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package plan
 import (
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -357,6 +358,7 @@ func TestWorkingTreeReplacesOneStepOfATask(t *testing.T) {
 		report, run := substitute(t, files, Arguments{CloneTasks: []string{"get"}})
 		require.Equal(t, report, `Running Task "ci" from stdin on your files (-w src=.,into=app,git=true), leaving out step "get"`+
 			"\nSupplied --result get.commit="+commit)
+		run = regexp.MustCompile(`(?s)  podTemplate:.*  taskSpec:`).ReplaceAllString(run, "") // it has only git's settings
 		if !strings.Contains(run, "args:\n      - "+commit) || strings.Contains(run, "ssh") || strings.Contains(run, "url") {
 			t.Errorf("the run is\n%s", run)
 		}

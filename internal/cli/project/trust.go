@@ -85,7 +85,7 @@ func realPath(path string) string {
 
 // needsApproval reports whether e reaches outside the working tree. target is the file that its path leads to, if any.
 func (p *Project) needsApproval(e entry) (needs bool, target string) {
-	needs = e.flag == "secret" || e.flag == flagContext
+	needs = e.flag == "secret" || e.flag == flagContext || e.flag == "allow-push"
 	_, path, options := splitPath(e.flag, mapPath(e.flag, e.value, p.fromRoot))
 	if path == "" {
 		return needs, ""

@@ -44,7 +44,9 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 		"leave out this TASK or TASK/STEP, and upload your files in its place; auto lets the run clone your files, and none lets it clone from the server; "+
 			"repeatable (default: auto without -f)")
 	flags.BoolVar(&f.AllowClone, "allow-clone", false,
-		"upload your files to a workspace although a task may clone, and let that task reach the server")
+		"upload your files to a workspace although a task may clone, and let git in the steps fetch from any server")
+	flags.BoolVar(&f.AllowPush, "allow-push", false,
+		"let git in the steps push to other repositories than yours, although that can publish your uncommitted changes")
 	flags.BoolVar(&f.AllowUntested, "allow-untested", false,
 		"only warn if the run succeeds although no step got your files, or a task has used another copy of your definition or ConfigMap")
 	flags.StringArrayVar(&f.Results, "result", nil,
@@ -72,7 +74,8 @@ func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.Debug, "debug", false, "open a shell in each step that fails, and then ask whether to continue; Ctrl-C outside the shell cancels the run")
 	flags.BoolVar(&f.Save, "save", false, "add NAME and the other flags to "+project.FileName+" in the repository's root, for later commands without -f")
 	flags.BoolVar(&f.Trust, "trust", false,
-		"approve the flags in "+project.FileName+" that read secrets, select a cluster or name paths outside the repository; needed once for each flag")
+		"approve the flags in "+project.FileName+" that read secrets, select a cluster, allow a push or name paths outside the repository; "+
+			"needed once for each flag")
 	flags.StringSliceVar(&f.FromHub, "from-hub", nil, "get the Task of this NAME or NAME=VERSION from Tekton's catalog, with the hub resolver; repeatable")
 	flags.StringVar(&f.StorageClass, "storage-class", "", "StorageClass of the run's new PVCs (default: as written, or else the cluster's default)")
 	f.Cluster.AddNamespaceFlags(flags)

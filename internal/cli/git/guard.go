@@ -1,0 +1,63 @@
+package git
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// This file has the settings that keep git in a step of "millrace run" from reaching a server. Git has no setting for a refusal with a
+// message. It does print an invalid value, and exits before it connects, so each message is the value of a setting that git reads at that point.
+
+// A Setting is one entry of git's configuration.
+type Setting struct{ Key, Value string }
+
+// NoPush returns the settings that reject a push over the network, whatever its URL. A push to a directory or to the pod itself, as a test
+// may make, still works. Git does not apply these settings to a remote that has a pushurl.
+func NoPush() (settings []Setting) {
+	for _, local := range []string{"/", ".", "~", "file://", "http://127.0.0.1:", "https://127.0.0.1:", "http://localhost:", "https://localhost:"} {
+		settings = append(settings, Setting{Key: "url." + local + ".pushInsteadOf", Value: local})
+	}
+	return append(settings,
+		Setting{Key: "url.millrace-push::.pushInsteadOf"}, // the empty prefix matches every URL, and a longer one takes precedence
+		Setting{Key: "protocol.millrace-push.allow", Value: "millrace run does not let a step push; " +
+			"leave the task out with --skip, or pass --allow-push for a repository other than yours"})
+}
+
+// NoHTTP returns the settings that reject every HTTP request for the repositories, which are results of WebURL. Unlike a rule for
+// url.insteadOf, they match a URL with any login, and also a pushurl.
+func NoHTTP(repositories []*url.URL) (settings []Setting) {
+	for _, web := range repositories {
+		for _, at := range []string{web.Path, strings.ToLower(web.Path)} {
+			for _, address := range []string{"http://" + web.Host + at, "https://" + web.Host + at} {
+				for _, suffix := range []string{"", ".git"} {
+					s := Setting{Key: "http." + address + suffix + ".sslVerify", Value: "millrace run keeps git from the server of your repository; " +
+						"to fetch your commit, use a URL without a login; to fetch from the server, pass --allow-clone"}
+					if !slices.Contains(settings, s) {
+						settings = append(settings, s)
+					}
+				}
+			}
+		}
+	}
+	return settings
+}
+
+// NoFetch returns the settings that reject every connection, except to the URLs that start with served, which has the scheme git.
+func NoFetch(served string) (settings []Setting) {
+	for _, protocol := range []string{"http", "https", "ssh"} {
+		settings = append(settings, Setting{Key: "protocol." + protocol + ".allow", Value: "millrace run does not let git fetch, because that could " +
+			"replace your uploaded files; name the clone of your repository with --clone-task, or else pass --allow-clone"})
+	}
+	// The protocol git must stay allowed, so any other URL with that scheme gets one that is rejected.
+	return append(settings, Setting{Key: "url.ssh://.insteadOf", Value: "git://"}, Setting{Key: "url." + served + ".insteadOf", Value: served})
+}
+
+// Parameters returns settings in the syntax of the variable GIT_CONFIG_PARAMETERS, in the form that every version of git reads.
+func Parameters(settings []Setting) string {
+	words := make([]string, len(settings))
+	for i, s := range settings {
+		words[i] = "'" + strings.ReplaceAll(s.Key+"="+s.Value, "'", `'\''`) + "'"
+	}
+	return strings.Join(words, " ")
+}
