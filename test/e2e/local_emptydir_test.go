@@ -41,11 +41,11 @@ spec:
         - &checkout
           name: checkout
           image: docker.io/alpine/git:v2.49.1
-          args: ["{{ repo_url }}", "{{ revision }}"]
+          args: ["{{ repo_url }}", "{{ revision }}", "{{ target_branch }}"]
           script: |
             git config --global --add safe.directory "$PWD"
             git clone --quiet --no-checkout -c credential.helper="store --file=$(workspaces.git-auth.path)/.git-credentials" -- "$1" .
-            git fetch --quiet origin "$2" && git checkout --quiet FETCH_HEAD
+            git fetch --quiet origin "$2" "$3" && git merge-base "$2" "origin/$3" && git checkout --quiet "$2"
         - {name: test, image: busybox, script: sh test.sh}
     - name: second
       %s
@@ -93,6 +93,7 @@ func TestOutCollectsFromTheEmptyDirOfEachTask(t *testing.T) {
 func TestTasksThatCheckOutForThemselvesTestTheWorkingTree(t *testing.T) {
 	t.Parallel()
 	p, s := newCheckoutPerTask(t, "", "")
+	p.run("git remote remove origin") // as in a new repository
 	p.save("test.sh", "echo edited; exit 1")
 	s.expectParts(s.expectExit(p.command("millrace run --plain"), 1), "[test : test] edited", "[second : test] old")
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"millrace/crds"
 	"millrace/internal/api/reference"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
@@ -40,6 +41,8 @@ func (r *reader) branchValues(c git.Checkout) map[string]string {
 		return nil
 	case r.Uploaded == nil:
 		maps.DeleteFunc(values, func(name, _ string) bool { return reachesGuard(r.set.Inputs, name) })
+	case c.DefaultBranch == "" && !reachesGuard(r.set.Inputs, "target_branch") && !r.groupsByTarget():
+		values = map[string]string{"source_branch": c.LocalBranch(), "target_branch": git.LocalBase}
 	case c.DefaultBranch == "" || on.pullRequest && on.excludes(c.DefaultBranch):
 		values = map[string]string{"source_branch": c.LocalBranch()}
 	case on.pullRequest && (!on.push || !reachesGuard(r.set.Inputs, "target_branch")): // a guard on the target is then for pull requests too
@@ -49,6 +52,15 @@ func (r *reader) branchValues(c git.Checkout) map[string]string {
 	}
 	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
 	return values
+}
+
+// groupsByTarget reports whether the run's concurrency group names only the target branch, so that the runs of other checkouts may be in it.
+func (r *reader) groupsByTarget() bool {
+	if r.set.Target.Typed == nil {
+		return false
+	}
+	_, names := r.set.Unmask(r.set.Target.Typed.GetAnnotations()[crds.AnnotationConcurrencyGroup])
+	return slices.Contains(names, "target_branch") && !slices.Contains(names, "source_branch")
 }
 
 // A trigger holds the events for which Pipelines-as-Code starts a run.

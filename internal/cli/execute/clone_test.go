@@ -14,7 +14,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/redirect"
 	"millrace/internal/cli/cluster"
-	"millrace/internal/cli/gitdir"
 	"millrace/internal/cli/upload"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
@@ -119,7 +118,9 @@ func TestDownloadFromACloneLeavesADeletedFileDeleted(t *testing.T) {
 	filetest.InNewDir(t, "deleted=1", "dir/deleted=1", "formatted=1")
 	shell(t, ".", "git init -q")
 	tr := planTrip(t, ".,git=true", "source:.=.")
-	tr.plan.Uploads[0].Redirect = &gitdir.Redirect{}
+	const cloning = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{image: i, script: git clone}]}}`
+	tr.plan.Uploads = planOnWorkingTree(t, cloning).Uploads
+	tr.plan.Uploads[0].Workspace = "source" // the only one that a trip has
 	tr.uploader.Volumes = upload.NewVolumes(tr.client, tr.plan)
 	tr.client.Exec = func(ctx context.Context, c cluster.Container, streams remotecommand.StreamOptions, args ...string) error {
 		if args[0] == redirect.Host {

@@ -36,9 +36,9 @@ func (n *namespace) startOnWorkingTree() (*localRun, runspec.Run) {
 	return n.startWith(sharedClaimRun, "app/build")
 }
 
-// startWith does what millrace run does without -f, until a run starts.
-func (n *namespace) startWith(text string, caches ...string) (*localRun, runspec.Run) {
-	t := n.t
+// planOnWorkingTree returns the plan of millrace run without -f.
+func planOnWorkingTree(t *testing.T, text string, caches ...string) *plan.Plan {
+	t.Helper()
 	set, err := definitions.Load(t.Context(), definitions.Source{Paths: []string{"-"}, Stdin: strings.NewReader(text)})
 	must(t, err)
 	tree, err := worktree.ParseWorkingTree(".")
@@ -47,7 +47,13 @@ func (n *namespace) startWith(text string, caches ...string) (*localRun, runspec
 		Caches: caches, Definitions: set, Uploaded: &checkout, WorkingTree: &plan.WorkingTree{Source: tree, Err: err, Checkout: checkout},
 	})
 	must(t, err)
-	r := n.createFor(p)
+	return p
+}
+
+// startWith does what millrace run does without -f, until a run starts.
+func (n *namespace) startWith(text string, caches ...string) (*localRun, runspec.Run) {
+	t := n.t
+	r := n.createFor(planOnWorkingTree(t, text, caches...))
 	must(t, r.start(t.Context()))
 	run, err := r.client.GetRun(t.Context(), crds.KindPipelineRun, r.execution.run.GetName())
 	must(t, err)

@@ -53,7 +53,7 @@ func (c Client) ID(ctx context.Context) string {
 	return identity.Key(cmp.Or(c.Line(ctx, "rev-parse", "--show-toplevel"), dir))
 }
 
-// LocalBase is the name under which a local run gets the default branch, if the real name could start a guarded task.
+// LocalBase is the name under which a local run gets the default branch, if the real name is unknown or could start a guarded task.
 const LocalBase = "local-base"
 
 // LocalBranch returns the name under which a local run gets the current branch. It hides the real name, which a guard may match even in part.

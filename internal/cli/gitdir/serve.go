@@ -147,10 +147,11 @@ func (c *Commit) asPushed(r Redirect) *Commit {
 	defaultBranch := heads + strings.TrimPrefix(s.symrefs[originHead], origin)
 	for _, name := range []string{defaultBranch, heads + "main", heads + "master"} {
 		if s.base = s.branches[name]; s.base != "" {
-			defaultBranch, s.branches[heads+git.LocalBase] = name, s.base
+			defaultBranch = name
 			break
 		}
 	}
+	s.branches[heads+git.LocalBase] = cmp.Or(c.publishedBase(), s.first, c.ID) // without a published one, all later commits are changes
 	for _, name := range slices.Concat(s.ownBranches, r.Pushed) {
 		s.branches[heads+name] = c.ID
 	}

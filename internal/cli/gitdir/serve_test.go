@@ -171,6 +171,22 @@ func TestRunWithoutARevisionGetsTheCommitOnTheBranchThatItClones(t *testing.T) {
 	require.Equal(t, got, "new\n")
 }
 
+func TestLocalBaseExistsWithoutADefaultBranch(t *testing.T) {
+	for change, want := range map[string]string{
+		"git remote set-head -d origin": "lib\n",
+		"git remote remove origin":      "first\n",
+		"rm -rf .git lib; git init -q":  "own\n",
+	} {
+		checkout := newCheckout(t)
+		_, err := shell(t, checkout, change)
+		require.NoError(t, err)
+		dir, commit := serve(t, checkout, gitdir.Redirect{Spellings: []string{"https://git.example.com/team/app"}})
+		got, _ := step(t, dir, commit, "git init -q; git remote add origin $URL; git fetch -q --depth=50 origin $COMMIT local-base; "+
+			"base=$(git merge-base $COMMIT origin/local-base); if [ $base = $COMMIT ]; then echo own; else git log -1 --format=%s $base; fi")
+		require.Equal(t, got, want)
+	}
+}
+
 func TestNoStepFindsATagOnTheCommit(t *testing.T) {
 	checkout := newCheckout(t)
 	_, err := shell(t, checkout, "git commit -qam release; git -C lib checkout -q .; git tag -am three v3")

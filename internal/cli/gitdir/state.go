@@ -26,6 +26,7 @@ type state struct {
 
 	head, time string            // the commit, or "" on an unborn branch, and its time
 	merged     []string          // the other parents, during a merge
+	first      string            // the first commit of head's history, if there is no publishedBase
 	usersHead  string            // head before moveHead
 	symrefs    map[string]string // the targets of HEAD and originHead, if they are symbolic
 	branches   map[string]string // the commit of each allowed branch, by full name
@@ -61,7 +62,15 @@ func readState(ctx context.Context, workTree string) (*state, error) {
 	s.checkoutID = checkoutID
 	s.readRefs(ctx, git)
 	s.readSettings(ctx, git)
+	if s.publishedBase() == "" && s.head != "" {
+		s.first = git.run(ctx, "", "rev-list", "--first-parent", "--max-parents=0", s.head, "--")
+	}
 	return s, git.err
+}
+
+// publishedBase returns the commit of origin's default branch, or else of its main or master, or "".
+func (s *state) publishedBase() string {
+	return cmp.Or(s.branches[s.symrefs[originHead]], s.published["main"], s.published["master"])
 }
 
 // readRefs reads the allowed refs.
@@ -118,7 +127,7 @@ func (s *state) moveHead(commit string, hideBranch bool) {
 		branch, s.symrefs["HEAD"] = local, heads+local
 	}
 	s.branches[heads+local], s.branches[heads+cmp.Or(branch, local)] = commit, commit
-	if base := s.branches[s.symrefs[originHead]]; base != "" {
+	if base := s.publishedBase(); base != "" {
 		s.branches[heads+git.LocalBase], s.branches[origin+git.LocalBase] = base, base
 	}
 	if len(s.upstream) > 0 { // without any URL
