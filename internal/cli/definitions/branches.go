@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"millrace/crds"
 	"millrace/internal/api/reference"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
@@ -40,15 +41,26 @@ func (r *reader) branchValues(c git.Checkout) map[string]string {
 		return nil
 	case r.Uploaded == nil:
 		maps.DeleteFunc(values, func(name, _ string) bool { return reachesGuard(r.set.Inputs, name) })
-	case on.pullRequest && c.DefaultBranch != "" && on.excludes(c.DefaultBranch):
+	case c.DefaultBranch == "" && !reachesGuard(r.set.Inputs, "target_branch") && !r.groupsByTarget():
+		values = map[string]string{"source_branch": c.LocalBranch(), "target_branch": git.LocalBase}
+	case c.DefaultBranch == "" || on.pullRequest && on.excludes(c.DefaultBranch):
 		values = map[string]string{"source_branch": c.LocalBranch()}
-	case on.pullRequest && c.DefaultBranch != "" && (!on.push || !reachesGuard(r.set.Inputs, "target_branch")): // a guard on the target is then for pull requests too
+	case on.pullRequest && (!on.push || !reachesGuard(r.set.Inputs, "target_branch")): // a guard on the target is then for pull requests too
 		values["source_branch"] = c.LocalBranch()
-	default: // the target of a push is the pushed branch, which a release may wait for; or the server has no branch yet
+	default: // the target of a push is the pushed branch, which a release may wait for
 		values = map[string]string{"source_branch": c.LocalBranch(), "target_branch": git.LocalBase}
 	}
 	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
 	return values
+}
+
+// groupsByTarget reports whether the run's concurrency group names only the target branch, so that the runs of other checkouts may be in it.
+func (r *reader) groupsByTarget() bool {
+	if r.set.Target.Typed == nil {
+		return false
+	}
+	_, names := r.set.Unmask(r.set.Target.Typed.GetAnnotations()[crds.AnnotationConcurrencyGroup])
+	return slices.Contains(names, "target_branch") && !slices.Contains(names, "source_branch")
 }
 
 // A trigger holds the events for which Pipelines-as-Code starts a run.

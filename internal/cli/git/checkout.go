@@ -57,7 +57,7 @@ func (c Client) ID(ctx context.Context) string {
 	return identity.Key(cmp.Or(c.Line(ctx, "rev-parse", "--show-toplevel"), dir))
 }
 
-// LocalBase is the name under which a local run gets the default branch, if the real name could start a guarded task.
+// LocalBase is the name under which a local run gets the default branch, if the real name is unknown or could start a guarded task.
 const LocalBase = "local-base"
 
 // LocalBranch returns the name under which a local run gets the current branch. It hides the real name, which a guard may match even in part.
@@ -68,6 +68,11 @@ func (c Checkout) LocalBranch() string {
 
 // scpAddress matches git's short form of an SSH address, [USER@]HOST:PATH.
 var scpAddress = regexp.MustCompile(`^((?:[^/:@]+@)?[^/:@]{2,}):([^/:].*|/[^/].*)$`)
+
+var login = regexp.MustCompile(`://[^/@]*@`)
+
+// WithoutLogin removes the user and the password from a URL. They may have the variables of a script, which WebURL cannot parse.
+func WithoutLogin(address string) string { return login.ReplaceAllString(address, "://") }
 
 // WebURL converts a git remote's address to an HTTP(S) URL without user, password, query or fragment. It returns nil for a
 // local path. It also returns nil if an "@" follows the host, because the text before it may be a credential.
