@@ -12,81 +12,63 @@ metadata:
     millrace.dev/concurrency-group: "ci {{ source_url }} {{ source_branch }} {{ target_branch }}"
     millrace.dev/concurrency-policy: cancel-in-progress
     millrace.dev/keep-failed-log: "true"
-    millrace.dev/prestart: shared-files
 spec:
   timeouts: {pipeline: 35m, tasks: 30m}
   taskRunTemplate:
     podTemplate:
       env: [{name: HOME, value: /tekton/home}, {name: CI, value: "true"}]
-      securityContext:
-        runAsUser: 65532 # any ID works
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        runAsNonRoot: true
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {runAsUser: 65534, runAsNonRoot: true, fsGroup: 65534, seccompProfile: {type: RuntimeDefault}}
   workspaces:
-  - name: source
+  - {name: source, emptyDir: {}}
+  - {name: git-auth, secret: {secretName: "{{ git_auth_secret }}"}}
+  - name: dist
     volumeClaimTemplate:
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-  - name: git-auth
-    secret: {secretName: "{{ git_auth_secret }}"}
   pipelineSpec:
-    workspaces: [{name: source}, {name: git-auth}]
+    workspaces: [{name: source}, {name: git-auth}, {name: dist}]
     tasks:
-    - name: fetch-source
-      params: [{name: url, value: "{{ repo_url }}"}, {name: revision, value: "{{ revision }}"}]
-      workspaces: [{name: source}, {name: git-auth}]
-      taskSpec:
-        stepTemplate: &restricted
-          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-        steps:
-        - name: fetch
-          image: docker.io/alpine/git:v2.49.1
-          args: [$(params.url), $(params.revision)]
-          script: |
-            cp $(workspaces.git-auth.path)/.git* ~
-            git init --quiet $(workspaces.source.path)/repo
-            cd $(workspaces.source.path)/repo
-            git fetch --quiet --depth=1 -- "$1" "$2"
-            git checkout --quiet FETCH_HEAD
-
     - name: test
-      runAfter: [fetch-source]
       matrix:
         params: [{name: version, value: ["1.36", "1.37"]}]
-      workspaces: [{name: source}]
       taskSpec:
         params: [{name: version}]
-        workspaces: [{name: source, readOnly: true}]
-        stepTemplate: *restricted
+        workspaces: &workspaces [{name: source}, {name: git-auth}]
+        stepTemplate: &defaults
+          workingDir: $(workspaces.source.path)
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
         steps:
+        - &checkout
+          name: checkout
+          image: docker.io/library/buildpack-deps:scm
+          workspaces: [{name: git-auth}]
+          args: ["{{ repo_url }}", "{{ revision }}", "{{ target_branch }}"]
+          script: |
+            cp $(workspaces.git-auth.path)/.git-credentials /tmp; git config --global credential.helper 'store --file=/tmp/.git-credentials'
+            git config --global safe.directory '*'; git init --quiet; git remote add origin "$1"
+            git fetch --quiet --depth=50 origin "$2" "$3"
+            git merge-base "$2" "origin/$3" >/dev/null 2>&1 || git fetch --quiet --depth=2147483647 origin "$2" "$3"
+            git checkout --quiet "$2"
         - name: test
           image: docker.io/library/busybox:$(params.version)
           env: [{name: VERSION, value: $(params.version)}]
-          script: |
-            cp -R $(workspaces.source.path)/repo /workspace
-            cd /workspace/repo
-            sh -e test.sh
+          script: sh -e test.sh
 
     - name: changelog
-      runAfter: [fetch-source]
       when: [{input: "{{ event_type }}", operator: in, values: [pull_request]}]
-      workspaces: [{name: source}]
       taskSpec:
-        workspaces: [{name: source, readOnly: true}]
-        stepTemplate: *restricted
+        workspaces: *workspaces
+        stepTemplate: *defaults
         steps:
+        - *checkout
         - name: check
           image: docker.io/library/busybox
-          script: grep Unreleased $(workspaces.source.path)/repo/CHANGES
+          script: grep Unreleased CHANGES
 
     - name: integration
-      runAfter: [fetch-source]
       timeout: 10m
-      workspaces: [{name: source}]
       taskSpec:
-        workspaces: [{name: source, readOnly: true}]
-        stepTemplate: *restricted
+        workspaces: *workspaces
+        stepTemplate: *defaults
         sidecars:
         - name: server
           image: docker.io/library/busybox
@@ -94,29 +76,27 @@ spec:
           readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
         steps:
+        - *checkout
         - name: test
           image: docker.io/library/busybox
           env: [{name: SERVER, value: "127.0.0.1:8080"}]
           script: |
-            cp -R $(workspaces.source.path)/repo /workspace
-            cd /workspace/repo
             trap 'grep -sE "<(testsuite|failure|error) " junit.xml || true' EXIT
             sh -e integration.sh
 
     - name: build
       runAfter: [test, changelog, integration]
-      workspaces: [{name: source}, {name: dist, workspace: source, subPath: dist}]
+      workspaces: [{name: dist}]
       taskSpec:
         metadata: {annotations: {millrace.dev/cache: downloads=/tmp/downloads}}
-        workspaces: [{name: source, readOnly: true}, {name: dist}]
+        workspaces: [{name: source}, {name: git-auth}, {name: dist}]
         results: [{name: file}]
-        stepTemplate: *restricted
+        stepTemplate: *defaults
         steps:
+        - *checkout
         - name: build
           image: docker.io/library/busybox
           script: |
-            cp -R $(workspaces.source.path)/repo /workspace
-            cd /workspace/repo
             sh -e build.sh
             cp app.txt $(workspaces.dist.path)
             printf app.txt > $(results.file.path)
@@ -125,14 +105,14 @@ spec:
       runAfter: [build]
       when: [{input: "{{ git_tag }}", operator: notin, values: [""]}]
       params: [{name: tag, value: "{{ git_tag }}"}, {name: file, value: $(tasks.build.results.file)}]
-      workspaces: [{name: dist, workspace: source, subPath: dist}]
+      workspaces: [{name: dist}]
       taskSpec:
         params: [{name: tag}, {name: file}]
         workspaces: [{name: dist, readOnly: true}]
-        stepTemplate: *restricted
         steps:
         - name: publish
           image: docker.io/library/busybox
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
           - {name: TAG, value: $(params.tag)}
           - {name: FILE, value: $(params.file)}
@@ -148,10 +128,10 @@ spec:
       when: [{input: $(tasks.status), operator: in, values: [Failed]}]
       taskSpec:
         metadata: {annotations: {millrace.dev/step-failure-reason: Failed}}
-        stepTemplate: *restricted
         steps:
         - name: list
           image: docker.io/library/busybox
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
           - name: FAILURES
             valueFrom: {fieldRef: {fieldPath: "metadata.annotations['millrace.dev/failures']"}}

@@ -32,21 +32,23 @@ func TestPullRequestGuideRunsLocally(t *testing.T) {
 	s.expectOutput(strconv.Itoa(len(strings.TrimSpace(secret))), "40")
 	s.expectParts(shell.run(apply), secret)
 	shell.run(`echo 'test -e "$CCACHE_DIR/file" && echo Found as $(id -u); date >"$CCACHE_DIR/file"' >test.sh
-sed -i 's|^        workspaces: .*readOnly.*|&\n        metadata: {annotations: {millrace.dev/cache: ccache}}|' .tekton/ci.yaml
-sed -i 's/65532/1000680000/' .tekton/ci.yaml`)
+sed -i 's|^      taskSpec:$|&\n        metadata: {annotations: {millrace.dev/cache: ccache}}|' .tekton/ci.yaml
+sed -i 's/65534/1000680000/' .tekton/ci.yaml`)
 	s.expectParts(shell.run("millrace run --plain"), "Cache ccache of test: miss, saved")
 	s.expectParts(shell.run("millrace run --plain"), "Found as 1000680000", "Cache ccache of test: hit")
 }
 
-// A copy of the starter's task deletes files while the original still runs.
+// The manual's second task deletes files while the first still runs. Only the checkout has the git login.
 func TestStarterTasksDoNotShareTheirCheckout(t *testing.T) {
 	t.Parallel()
 	shell := newPageShell(t, program(t))
 	testimage.LoadGit(t)
+	blocks := pageBlock.FindAllStringSubmatch(readDoc(t, "use/init.md"), -1)
+	task := blocks[slices.IndexFunc(blocks, func(block []string) bool { return strings.Contains(block[4], "*checkout") })][4]
 	shell.run(`git init --quiet; mkdir cases; touch cases/a cases/b cases/c
-echo 'sleep 3; echo "tested $(ls cases | wc -l) cases"' >test.sh
+echo 'sleep 3; test ! -e /workspace/git-auth/.git-credentials; test ! -e /tmp/.git-credentials; echo "tested $(ls cases | wc -l) cases"' >test.sh
 millrace init
-sed -n '/^    - name: test$/,/^$/p' .tekton/ci.yaml | sed '1s/test/coverage/; s|sh -e test.sh|rm cases/b cases/c|' >.git/task
-sed -i '/# To add a task/r .git/task' .tekton/ci.yaml`)
-	space{t, shell.namespace}.expectParts(shell.run("millrace run --plain"), "tested 3 cases", "fetched by fetch-source")
+cat >>.tekton/ci.yaml <<'END'
+` + strings.Replace(task, "bash -n test.sh", "rm cases/b cases/c; echo deleted", 1) + "END")
+	space{t, shell.namespace}.expectParts(shell.run("millrace run --plain"), "tested 3 cases", "[lint : lint] deleted")
 }

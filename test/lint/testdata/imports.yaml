@@ -257,7 +257,8 @@ internal/cli/cmd/deleteruns: [crds, internal/base/collect, internal/cli/cluster,
   internal/cli/sleep]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
 internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
-internal/cli/cmd/initrepo: [internal/base/collect, internal/base/utf8text, internal/cli/command, internal/cli/git, internal/cli/lint, internal/cli/worktree]
+internal/cli/cmd/initrepo: [internal/base/collect, internal/base/utf8text, internal/base/yamlread, internal/cli/command, internal/cli/git, internal/cli/lint,
+  internal/cli/worktree, test/util/filetest, test/util/require]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
   internal/controller/settings]
 internal/cli/cmd/list: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runlist, internal/cli/sleep,

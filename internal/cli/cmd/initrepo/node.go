@@ -11,9 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"millrace/internal/base/collect"
+	"millrace/internal/base/yamlread"
 )
 
 // nodeTestRan matches the summaries of Jest, Vitest, Mocha, Node.js, AVA, Jasmine, Karma, Playwright, uvu and TAP.
@@ -60,7 +59,7 @@ func workspacePatterns(d directory) []string {
 	var list struct{ Packages []string }
 	manifest, _ := readPackage(d) // the commands report an error
 	if d.has("pnpm-workspace.yaml") {
-		_ = yaml.Unmarshal([]byte(d.read("pnpm-workspace.yaml")), &list) // pnpm reports an error
+		_, _ = yamlread.DecodeLenient([]byte(d.read("pnpm-workspace.yaml")), &list) // pnpm reports an error
 	} else if json.Unmarshal(manifest.Workspaces, &list.Packages) != nil {
 		_ = json.Unmarshal(manifest.Workspaces, &list) // most packages have neither form
 	}
