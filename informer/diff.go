@@ -22,6 +22,8 @@ type edit struct {
 
 // An editor applies edits to stored values. It also records whether the result depends on more than the caller's copy.
 type editor struct {
+	checksCopy bool // the transform may have hidden a changed value from the caller
+
 	needsSeen   bool // it depends on fields that the Go type declares
 	needsStored bool // it also depends on fields that the Go type lacks
 }
@@ -64,11 +66,27 @@ func (r *editor) applyToObject(e edit, after map[string]any) (map[string]any, er
 		if err != nil {
 			return nil, err
 		}
+		if r.checksCopy && field.losesHiddenValue(value) {
+			return nil, fmt.Errorf("%s has a value on the server that the object lacks, and a patch would erase it; "+
+				"patch an object from Fetch, which no transform strips, or use Apply or ApplyStatus to replace that value", field.path)
+		}
 		if result[name] = value; !exists {
 			delete(result, name)
 		}
 	}
 	return result, nil
+}
+
+// losesHiddenValue reports whether result replaces or removes a stored value that the caller's copy did not have.
+func (e edit) losesHiddenValue(result any) bool {
+	isMerged := asObject(e.stored) != nil && asObject(result) != nil                        // applyToObject has checked each field
+	isCompared := isList(e.stored) && (isList(result) || result == nil && isList(e.before)) // by applyToList
+	return !isMerged && !isCompared && e.stored != nil && e.seen != nil && !reflect.DeepEqual(e.seen, e.before) && !reflect.DeepEqual(e.seen, result)
+}
+
+func isList(value any) bool {
+	_, ok := value.([]any)
+	return ok
 }
 
 // applyToField returns a field's new value, and whether the field exists. A nil pointer, map or slice removes the field.
@@ -79,7 +97,7 @@ func (r *editor) applyToField(e edit, isSet bool) (value any, exists bool, err e
 		value, err = r.apply(e)
 		return value, true, err
 	}
-	if _, wasList := e.before.([]any); wasList {
+	if isList(e.before) {
 		_, err = r.applyToList(e, nil)
 		return nil, false, err
 	}

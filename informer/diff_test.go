@@ -1,6 +1,7 @@
 package informer_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -154,10 +155,57 @@ func TestPatchOfAListThatWasSortedBefore(t *testing.T) {
 
 func TestPatchKeepsAStrippedFieldBesideTheOneThatItSets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		gadgets, stored := startGadgets(t, newCluster(t), `spec: {scale: {min: 1, max: 2}}`, transform.Cut(wire.Path{"spec"}))
+		gadgets, stored := startGadgets(t, newCluster(t), `spec: {scale: {min: 1}}`, transform.Cut(wire.Path{"spec"}))
 		g := cached(t, gadgets)
 		require.NoError(t, gadgets.Patch(t.Context(), g, func() { g.Spec.Scale.Max = 3 }))
 		require.Equal(t, stored(), parseGadget(t, `spec: {scale: {min: 1, max: 3}}`))
+	})
+}
+
+// Guarantee 5: the program has decided on these changes without the stored value.
+func TestPatchOfAValueThatTheTransformHidIsRejected(t *testing.T) {
+	const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+	redact := func(o *wire.Object) (*wire.Object, error) {
+		return wire.Scan(wire.JSON, bytes.ReplaceAll(o.Bytes(), []byte("crimson"), []byte("***")))
+	}
+	for _, tc := range []struct {
+		name, path string
+		strip      transform.Func
+		change     func(*partialGadget)
+	}{
+		{"counter", ".spec.scale.max", transform.Cut(wire.Path{"spec", "scale", "max"}), func(g *partialGadget) { g.Spec.Scale.Max++ }},
+		{"in a stripped struct", ".spec.count.min", transform.Cut(wire.Path{"spec"}), func(g *partialGadget) { g.Spec.Count = &scale{Min: 7} }},
+		{"map entry", ".spec.colors.big", transform.Cut(wire.Path{"spec", "colors", "big"}), func(g *partialGadget) { g.Spec.Colors["big"] = "new" }},
+		{"nil map", ".spec.colors", transform.Cut(wire.Path{"spec", "colors", "big"}), func(g *partialGadget) { g.Spec.Colors = nil }},
+		{"nil pointer", ".spec.count", transform.Cut(wire.Path{"spec", "count", "max"}), func(g *partialGadget) { g.Spec.Count = nil }},
+		{"rewritten value", ".spec.colors.big", redact, func(g *partialGadget) { g.Spec.Colors["big"] += ",new" }},
+		{"default transform", ".metadata.annotations." + lastApplied, nil, func(g *partialGadget) { metav1.SetMetaDataAnnotation(&g.ObjectMeta, lastApplied, "{}") }},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t)
+				gadgets, _ := startGadgets(t, c, `{metadata: {annotations: {`+lastApplied+`: old}}, `+
+					`spec: {scale: {min: 1, max: 5}, count: {min: 1, max: 5}, colors: {a: b, big: crimson}}}`, tc.strip)
+				g := cached(t, gadgets)
+				err := gadgets.Patch(t.Context(), g, func() { tc.change(g) })
+				require.Contains(t, fmt.Sprint(err), tc.path+" has a value on the server that the object lacks", "Fetch", "use Apply")
+				require.Equal(t, c.writes.take(), "")
+
+				*g, _, err = gadgets.Fetch(t.Context(), web)
+				require.NoError(t, err)
+				require.NoError(t, gadgets.Patch(t.Context(), g, func() { tc.change(g) }))
+			})
+		})
+	}
+}
+
+func TestPatchThatSetsAStrippedFieldToItsValueWritesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		gadgets, _ := startGadgets(t, c, `spec: {paused: true}`, transform.Cut(wire.Path{"spec"}))
+		g := cached(t, gadgets)
+		require.NoError(t, gadgets.Patch(t.Context(), g, func() { g.Spec.Paused = true }))
+		require.Equal(t, c.writes.take(), "")
 	})
 }
 

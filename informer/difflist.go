@@ -106,8 +106,7 @@ func encodeEach(items []any) []string {
 }
 
 func isComposite(value any) bool {
-	_, isList := value.([]any)
-	return isList || asObject(value) != nil
+	return isList(value) || asObject(value) != nil
 }
 
 // hasHiddenFields reports whether a stored item of slice has fields that the program cannot see. The encoding of the Go value

@@ -18,7 +18,8 @@
 //  4. A key is not reconciled again until the caches contain its previous reconcile's writes, other than deletions, or the
 //     [reconcile.Gate] has timed out three times. A write that a cache's selectors exclude delays nothing.
 //  5. A patch stores what its function changed, and leaves each field that the program cannot see with its own item. It fails
-//     if it cannot be sure of that, or if the object has changed since it was read. If nothing changed, no request is sent.
+//     if it cannot be sure of that, or if the object has changed since it was read. It also fails rather than erase a value
+//     that the transform has hidden. If nothing changed, no request is sent.
 //  6. A change to an owned object enqueues its owner, whether the owner is namespaced or cluster-scoped.
 //  7. On shutdown, running reconciles finish before the caches stop.
 //  8. Any event for a key ends its backoff. After an error, the events of the key's own writes do not.

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -29,8 +30,8 @@ const (
 )
 
 // patchFor returns the patch for a change to object, which had the fields before. The server rejects the patch if the object's
-// resourceVersion has changed. patchFor calls readStored only if the result depends on it, as for a list.
-func patchFor(object any, before map[string]any, readStored storedReader) (patch, error) {
+// resourceVersion has changed. patchFor calls readStored only if the result depends on it, as for a list or after a custom transform.
+func patchFor(object any, before map[string]any, hasDefaultTransform bool, readStored storedReader) (patch, error) {
 	after, err := fieldsOf(object)
 	if err != nil {
 		return patch{}, err
@@ -45,9 +46,12 @@ func patchFor(object any, before map[string]any, readStored storedReader) (patch
 	if err != nil {
 		return patch{}, err
 	}
-	_, losesNull := mergePatch(before, changed)
+	fields, losesNull := mergePatch(before, changed)
+	r.checksCopy = len(fields) > 0 && (!hasDefaultTransform || changesWhatDefaultStrips(fields))
 	need := declaredFields
 	switch {
+	case r.checksCopy:
+		need = allFields
 	case !r.needsStored && !losesNull && !r.needsSeen:
 		return patchBetween(before, changed, version), nil
 	case !r.needsStored && !losesNull:
@@ -66,6 +70,14 @@ func patchFor(object any, before map[string]any, readStored storedReader) (patch
 		return patch{}, err
 	}
 	return patchBetween(stored, changed, version), nil
+}
+
+// changesWhatDefaultStrips reports whether a merge patch has a field that transform.Default strips.
+func changesWhatDefaultStrips(fields map[string]any) bool {
+	metadata := asObject(fields["metadata"])
+	_, managedFields := metadata["managedFields"]
+	_, lastApplied := asObject(metadata["annotations"])[corev1.LastAppliedConfigAnnotation]
+	return managedFields || lastApplied
 }
 
 // patchBetween returns a merge patch, unless a null has to be stored. A merge patch would take that for a removal.

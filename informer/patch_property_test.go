@@ -160,6 +160,9 @@ func (c *patchCheck) field(path string, s *shape, v versions) {
 		if v.isUnchanged() {
 			want = decodeAs(goType, v.stored)
 		}
+		if old := encode(decodeAs(goType, v.stored).Interface()); v.stored != nil && goType != leaves[3].goType && old != encode(want.Interface()) {
+			c.expect(old == encode(v.before.Interface()), path, "was overwritten, although the program had not seen its value")
+		}
 		c.expect(encode(decodeAs(goType, v.result).Interface()) == encode(want.Interface()), path, "is not "+encode(want.Interface()))
 	case s.kind == reflect.Struct:
 		c.fields(path, s, v)

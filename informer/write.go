@@ -24,8 +24,10 @@ import (
 //
 // The fields that T lacks or that the transform stripped stay as they are. A patch has to replace a whole list, and does not
 // know its keys. So if an item has fields that T lacks, change may add other items or remove some, but Patch returns an error if
-// change edits, replaces or reorders that item. It also rejects any change to a list that the transform has stripped. Use
-// [Informer.Apply] in those cases.
+// change edits, replaces or reorders that item. Use [Informer.Apply] then.
+//
+// Patch also returns an error rather than replace or remove a stored value that the transform has stripped or rewritten. To check
+// that after a custom transform, it reads the object from the server. To change such a value, patch an object from [Informer.Fetch].
 //
 // Setting a pointer or a map to nil removes that field with its content, except for annotations that the transform stripped.
 //
@@ -68,7 +70,7 @@ func (i *Informer[T]) sendDifference(ctx context.Context, object *T, before map[
 	metadata := i.metadata(object)
 	key := Key(metadata)
 	version, _ := child(before, "metadata")["resourceVersion"].(string)
-	difference, err := patchFor(object, before, func(need storedNeed) (stored, seen map[string]any, err error) {
+	difference, err := patchFor(object, before, i.hasDefaultTransform, func(need storedNeed) (stored, seen map[string]any, err error) {
 		return i.storedFields(ctx, key, version, need)
 	})
 	if err != nil || difference.body == nil {
