@@ -36,10 +36,9 @@ type app struct {
 	taskRunReconciler                        *taskrun.Reconciler
 	pipelineRunReconciler                    *pipelinerun.Reconciler
 
-	deletedChildren   pipelinerun.DeletedChildren // records.go
-	conflicts         *adopt.Conflicts            // takeover.go
-	concurrencyGroups concurrency.Groups          // concurrency.go
-	waitingPods       *prestart.Manager           // prestart.go
+	conflicts         *adopt.Conflicts   // takeover.go
+	concurrencyGroups concurrency.Groups // concurrency.go
+	waitingPods       *prestart.Manager  // prestart.go
 }
 
 // emptyApp returns an app without informers, queues or reconcilers. It defines the facets, because a reflector needs them when it is created.

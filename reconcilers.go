@@ -120,6 +120,5 @@ func (a *app) buildPipelineRunReconciler() {
 
 		ConcurrentCancels: 16,
 	}, features.ForPipelineRuns(features.Parts{Groups: &a.concurrencyGroups, Prestart: a.waitingPods, RegistryLacks: a.RegistryLacks}))
-	a.deletedChildren = pipelinerun.NewDeletedChildren(a.pipelineRunReconciler)
 	a.OnStepDown(a.pipelineRunReconciler.StepDown)
 }

@@ -5,7 +5,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
 	"millrace/wire"
@@ -14,9 +13,7 @@ import (
 // attachRecords adds the handlers that record what a reconciler cannot read from a cache later, such as the last state of
 // a deleted pod, and those that free the records. They run on every replica, so that a standby has the records when it takes over.
 func (a *app) attachRecords() {
-	a.pipelineRuns.EveryReplicaHandlers = handlers{a.recordChildExists(crds.KindPipelineRun), a.forgetCompletedPipelineRun}
-	a.taskRuns.EveryReplicaHandlers = handlers{a.recordChildExists(crds.KindTaskRun), a.forgetCompletedTaskRun}
-	a.customRuns.EveryReplicaHandlers = handlers{a.recordChildExists(crds.KindCustomRun)}
+	a.taskRuns.EveryReplicaHandlers = handlers{a.forgetCompletedTaskRun}
 	a.pods.EveryReplicaHandlers = handlers{handler.When(deleted, a.recordDeletedPod)}
 }
 
@@ -28,32 +25,6 @@ func (a *app) recordDeletedPod(c indexer.Change) {
 	}
 	if pod, err := wire.Decode[corev1.Pod](c.Old); err == nil {
 		a.taskRunReconciler.PodGone(&pod, !c.FinalStateUnknown)
-	}
-}
-
-// recordChildExists returns a handler that reports each child run's events to the PipelineRun
-// reconciler. An event proves that the child was created, even if it is deleted before a reconcile.
-func (a *app) recordChildExists(kind string) func(indexer.Change) {
-	return func(c indexer.Change) {
-		a.pipelineRunReconciler.ChildSeen(kind, cmp.Or(c.New, c.Old))
-		if deleted(c) && a.parentMayBeRunning(c.Old) {
-			a.deletedChildren.Record(kind, c.Old)
-		}
-	}
-}
-
-func (a *app) parentMayBeRunning(child *wire.Object) bool {
-	select {
-	case <-a.pipelineRuns.Synced():
-		return a.activePipelineRuns.OwnerRunning(child)
-	default:
-		return true
-	}
-}
-
-func (a *app) forgetCompletedPipelineRun(c indexer.Change) {
-	if c.New == nil || !a.activePipelineRuns.Running(c.New) {
-		a.deletedChildren.Forget(c.Key, cmp.Or(c.New, c.Old).UID())
 	}
 }
 

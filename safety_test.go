@@ -289,7 +289,7 @@ func TestStandbyReplicaDoesNothingUntilItTakesOver(t *testing.T) {
 // Informer.EveryReplicaHandlers also run on standby replicas, so they may only update in-memory state. They must not enqueue a key, update a metric or
 // send anything. The test cannot check that rule, so it counts the handlers. If you add one that follows the rule, raise its count.
 func TestOnlyRecordKeepingHandlersRunOnAStandbyReplica(t *testing.T) {
-	recordKeepers := map[string]int{"pipelineruns": 2, "taskruns": 2, "customruns": 1, "pods": 1}
+	recordKeepers := map[string]int{"taskruns": 1, "pods": 1}
 	for _, c := range newTestApp(t, nil, "--mode=controller-only").Informers() {
 		if got, want := len(c.EveryReplicaHandlers), recordKeepers[c.Name()]; got != want {
 			t.Errorf("%s has %d handlers that run on every replica, want %d; put the others in LeaderHandlers", c.Name(), got, want)

@@ -417,6 +417,11 @@ const (
 	// StatusNamedMatrices lists the tasks whose children are named after the entries of matrix.include, separated by commas. It is stored
 	// before the first child exists, so that every later plan generates the same names. Preflight also reads it.
 	StatusNamedMatrices = "millrace.dev/named-matrices"
+	// StatusChildrenSubmitted names a PipelineRun's children from just before they are created until childReferences lists them. Each line
+	// has a child's kind, name and pipeline task, the time, and a resourceVersion of that kind from before the creation.
+	StatusChildrenSubmitted = "millrace.dev/children-submitted"
+	// StatusUntraced lists the missing children of a running PipelineRun for which nothing shows whether they were created.
+	StatusUntraced = "millrace.dev/untraced-children"
 	// StatusPodSubmitted is set from just before a TaskRun's pod is created until a step has started. It holds a resourceVersion of the
 	// pods from before the creation.
 	StatusPodSubmitted = "millrace.dev/pod-submitted"

@@ -48,7 +48,6 @@ type Facts struct {
 	silentWatches []silentWatch
 
 	writer  string               // the replica that most recently wrote a run, pod or PVC
-	gone    map[string]bool      // the controller processes that were killed or have exited
 	renewed map[string]time.Time // when each controller process last wrote a Lease
 	ranges  map[string]string    // the namespace range that each controller process last claimed in a shard Lease
 	exits   []exit
@@ -88,7 +87,7 @@ func newFacts(p Plan, c Config) *Facts {
 		Faults: map[string]int{}, Counts: map[string]int{}, Used: map[Grant]int{},
 		config: c, start: time.Now(), faultless: p.Chaos == 0 && p.Crash == nil && p.StaleRestart == nil && p.MissedEvent == nil,
 		runs: map[types.UID]*Run{}, podsByUID: map[types.UID]*Pod{}, pvcExists: map[types.NamespacedName]bool{},
-		objectCounts: map[string]int{}, latestVersions: map[string]uint64{}, gone: map[string]bool{}, renewed: map[string]time.Time{},
+		objectCounts: map[string]int{}, latestVersions: map[string]uint64{}, renewed: map[string]time.Time{},
 		ranges: map[string]string{}, imagePushes: map[string][]time.Time{},
 	}
 }
@@ -98,6 +97,7 @@ func (f *Facts) see(e apiserver.Exchange) {
 	f.seeAccess(e)
 	f.seeQuotaRejection(e)
 	f.seeHistoryRequest(e)
+	f.seeChildHistoryRequest(e)
 	if !e.Committed() {
 		return
 	}

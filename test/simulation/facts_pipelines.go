@@ -63,13 +63,11 @@ func (r *Run) predecessors() []*Run {
 	return r.parent.childrenOf(predecessorsOf(r.parent.spec(), r.task)...)
 }
 
-// childCounts counts the child runs of each task, except those that were deleted before the controller could observe them.
+// childCounts counts the child runs of each task.
 func (r *Run) childCounts() map[string]int {
 	counts := map[string]int{}
 	for _, c := range r.children {
-		if !c.forgotten {
-			counts[c.task]++
-		}
+		counts[c.task]++
 	}
 	return counts
 }

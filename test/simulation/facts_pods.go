@@ -124,10 +124,13 @@ func (f *Facts) seePodDeletion(pod *Pod, e apiserver.Exchange) {
 // seeHistoryRequest allows a TaskRun to fail if the controller asked for the history of its missing pod, and the server had none or a
 // fault broke the replay. The controller then cannot know that no step ran.
 func (f *Facts) seeHistoryRequest(e apiserver.Exchange) {
-	unanswered := e.Code == http.StatusGone || e.Code == http.StatusOK && (e.Reason != "" || e.Fault != "")
-	if e.Verb == "watch" && e.Resource == "pods" && e.OnlyName != "" && unanswered {
+	if e.Verb == "watch" && e.Resource == "pods" && e.OnlyName != "" && historyIsLost(e) {
 		f.disturbNext(runOf(apiserver.Request{Key: keyOf(e.Key.Namespace, e.OnlyName)}), "", "its pod's history was lost")
 	}
+}
+
+func historyIsLost(watch apiserver.Exchange) bool {
+	return watch.Code == http.StatusGone || watch.Code == http.StatusOK && (watch.Reason != "" || watch.Fault != "")
 }
 
 // disturbPod records a fault on a pod, which allows the pod's TaskRun to have an unexpected outcome.

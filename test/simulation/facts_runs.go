@@ -133,7 +133,7 @@ func (f *Facts) seeRun(e apiserver.Exchange) {
 	if run.Deleted = e.After == nil; !run.Deleted {
 		run.seeUpdate(e)
 	}
-	f.seeChange(run, e)
+	run.writtenBy(e.Actor)
 }
 
 func (f *Facts) addRun(e apiserver.Exchange) {

@@ -124,7 +124,7 @@ func (r *Run) failures() []*Run {
 // firstFailure returns the first child run whose failure must stop the PipelineRun, or nil. It ignores child runs that a user cancelled.
 func (r *Run) firstFailure() *Run {
 	for _, c := range r.failures() {
-		if c.final.failed && !c.final.cancelled && !c.ignoredBy(r) && !c.forgotten {
+		if c.final.failed && !c.final.cancelled && !c.ignoredBy(r) {
 			return c
 		}
 	}

@@ -89,7 +89,7 @@ func (k filesCheck) ranOnIncompleteFiles(pod *Pod, problem string) {
 
 // lastAttempts returns, for each of the runs and their descendants, the last pod that ran a command.
 func (k filesCheck) lastAttempts(runs []*Run) (pods []*Pod) {
-	for _, run := range filtered(runs, func(run *Run) bool { return !run.forgotten }) {
+	for _, run := range runs {
 		pods = append(pods, k.lastAttempts(run.children)...)
 		if ran := filtered(run.Pods, func(pod *Pod) bool { return len(pod.commands) > 0 }); len(ran) > 0 {
 			pods = append(pods, ran[len(ran)-1])

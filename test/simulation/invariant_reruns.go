@@ -95,7 +95,7 @@ func succeededWork(sources []*Run, reusable map[*Run]map[workKey]bool) map[workK
 // hasSucceededWork reports whether a child run has succeeded. For a nested PipelineRun, it reports whether any descendant has succeeded.
 func (r *Run) hasSucceededWork() bool {
 	if r.resource == "pipelineruns" {
-		return !r.forgotten && slices.ContainsFunc(r.children, (*Run).hasSucceededWork)
+		return slices.ContainsFunc(r.children, (*Run).hasSucceededWork)
 	}
-	return !r.forgotten && r.state().Reason == succeeded
+	return r.state().Reason == succeeded
 }

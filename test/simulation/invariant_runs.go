@@ -250,13 +250,13 @@ func sameTaskRunOutcomes(c checker) {
 	})
 }
 
-// samePipelineRunOutcomes checks two parts of invariant I16. First, childReferences lists every child run that the controller could have observed. Second, a
+// samePipelineRunOutcomes checks two parts of invariant I16. First, childReferences lists every child run. Second, a
 // PipelineRun has its expected outcome unless a fault or user action legitimately changed it.
 func samePipelineRunOutcomes(c checker) {
 	c.onEnd(func() {
 		for _, p := range filtered(c.PipelineRuns, (*Run).hasExpectedOutcome) {
 			status := p.pipelineRun().Status
-			if got, want := len(status.ChildReferences), len(p.children)-count(p.children, (*Run).excusedFromReferences); got != want {
+			if got, want := len(status.ChildReferences)-p.untracedReferences(), len(p.children)-count(p.children, (*Run).excusedFromReferences); got != want {
 				c.reportf("%s had the children %s, and childReferences lists %d, want %d", p, p.children, got, want)
 			}
 			if p.isDisturbed() {

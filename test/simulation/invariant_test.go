@@ -54,24 +54,9 @@ var scripts = map[string][]string{
 		"taskrun a; pvc a one; {|pvc a two}",
 		afterA + "create b; {|create b-again}",
 		sequence + "create a; {succeed a|}; create b",
-		// The controller may recreate a deleted child run only if no running controller process has any record of the child.
-		sequence + "create a; {crash|}; delete a; successor: create a",
-		sequence + "create a; {|set p children=a,b}; crash; delete a; successor: create a",
-		sequence + "create a; {|successor: list-children 200}; crash; delete a; successor: create a",
-		sequence + "create a; {|successor: show a}; crash; delete a; successor: create a",
-		sequence + "create a; crash; {standby:|successor:} show a; delete a; successor: create a",
-		// As for pods, an event from another shard's namespace is no record.
-		sequence + "create a; crash; standby: assign {others|blue}; standby: show a; delete a; standby: assign blue; standby: create a",
-		sequence + "create a; crash; standby: assign others; {|standby: assign blue}; standby: show a; delete a; standby: create a",
-		sequence + "create a; {|set p children=a,b}; crash; standby: assign others; standby: show a; delete a; standby: assign blue; standby: create a",
-		// The controller may recreate a child run that it never saw: the response to the create request was lost, and the child was deleted before any watch
-		// event for it arrived.
-		afterA + "unanswered: create b; {|show b}; delete b; create b",
-		afterA + "unanswered: create b; {|succeed b}; delete b; create b",
-		// Reading the PipelineRun does not tell the controller that a child exists. Only a successful list of the children does.
-		afterA + "unanswered: create b; get-pipeline; list-children 403; {|list-children 200}; delete b; create b",
-		// A deleted child run must not be recreated if childReferences lists it, because the controller evidently knew about it.
-		sequence + "create a; crash; delete a; {|set p children=a,b}; create a",
+		// A deleted child run is not recreated, whether or not any process could have seen it.
+		sequence + "create a; delete a; {|successor: create a}",
+		afterA + "unanswered: create b; delete b; {|create b}",
 	},
 	"I4": {
 		"taskrun a; set a start={0|7}; succeed a",
@@ -153,11 +138,8 @@ var scripts = map[string][]string{
 		afterBoth + "{set p children=a,b|}; " + succeeds,
 		afterBoth + "set p children=a,b; {" + succeeds + "|" + fails + "}",
 		afterBoth + "set p children=a,b; set p end=9 {result=r|} is=Succeeded",
-		// Suppose that the response to the create request for child b is lost, and b is deleted before the controller sees it. Then childReferences may either
-		// omit or list b.
-		afterA + "{unanswered:|} create b; delete b; set p children=a; " + fails,
-		afterA + "unanswered: create b; {|set p is=Running}; delete b; set p children={a,b|a}; " + fails,
-		afterA + "unanswered: create b; {|successor: list-children 200}; delete b; set p children=a; " + fails,
+		// childReferences lists a deleted child, even if the response to its create was lost.
+		afterA + "unanswered: create b; delete b; set p children={a,b|a}; " + fails,
 		// childReferences may omit a child whose create request was in flight when the PipelineRun completed.
 		afterA + "set p children=a; " + succeeds + "{slow:|} create b",
 		// If task a fails during a controller restart, task b need not start. But b must start if the new leader had already seen the PipelineRun, or if the

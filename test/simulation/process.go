@@ -95,10 +95,7 @@ func (w *World) onExit(p *process, err error) {
 		return // the process was killed, and onKill has already scheduled its restart
 	}
 	w.notef("%s has ended %s", p.actor, exitStatus(err))
-	w.record(func(f *Facts) {
-		f.gone[p.actor] = true
-		f.exits = append(f.exits, exit{p.actor, p.terminated, time.Now(), err})
-	})
+	w.record(func(f *Facts) { f.exits = append(f.exits, exit{p.actor, p.terminated, time.Now(), err}) })
 	w.scheduleRestart(p)
 }
 
@@ -125,10 +122,7 @@ func (w *World) onKill(actor string) {
 		return
 	}
 	p.dead = true
-	w.record(func(f *Facts) {
-		f.gone[actor] = true
-		f.Counts["crashes"]++
-	})
+	w.record(func(f *Facts) { f.Counts["crashes"]++ })
 	w.notef("%s is dead", actor)
 	p.stop() // let the killed process's goroutines exit; they can no longer reach the API server
 	w.scheduleRestart(p)

@@ -256,9 +256,7 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"idle":           func() { s.quietStart = time.Now() },
 		"clock":          func() { s.server.SetClock(d) },
 		"show":           func() { show(resourceOf(subject), s.object(subject)) }, // delivers a watch event
-		"get-pipeline":   func() { s.request("get", "pipelineruns", runKey("p"), 200, "") },
 		"list-pipelines": func() { s.request("list", "pipelineruns", keyOf("", ""), 200, "") },
-		"list-children":  func() { s.request("list", "taskruns", keyOf("blue", ""), number(subject), "") }, // subject is the HTTP status code to fake
 		"rejected": func() { // fakes requests that get a 503, spread over 29 s; "rejected get 5" fakes five get requests
 			for range number(arg) {
 				s.request(subject, "taskruns", runKey("a"), 503, "")
@@ -280,7 +278,6 @@ func (s *script) processCommands(subject, arg string, words []string) map[string
 		"assign":  func() { s.lease("millrace-shard-0", shardRange(subject == "blue")) },
 		"release": func() { s.lease("millrace-shard-0", "") },
 		"silence": func() { s.silentWatches = []silentWatch{{period: period{s.start, s.start.Add(d)}}} },
-		"crash":   func() { s.gone[s.actor()] = true },
 		"exit":    func() { s.exits = []exit{{actor: s.actor(), at: time.Now()}} },
 		"stop":    func() { s.exits = []exit{{actor: s.actor(), terminated: time.Now().Add(-d), at: time.Now()}} }, // d is the time from SIGTERM to exit
 		"leak":    func() { s.leaks = "goroutine 7 [select]" },

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,6 +30,7 @@ import (
 func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result reconcile.Result, err error) {
 	for actions := next.Actions; len(actions) > 0; {
 		action, cancels := actions[0], leadingCancels(actions)
+		p.remaining = actions
 		if len(cancels) > 0 {
 			if wait := p.showFirstFailure(cancels); wait > 0 {
 				return false, reconcile.Result{RequeueAfter: wait}, nil
@@ -36,7 +39,7 @@ func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result 
 		} else {
 			replan, err = p.perform(ctx, action)
 		}
-		actions = actions[max(len(cancels), 1):]
+		actions, p.remaining = actions[max(len(cancels), 1):], nil
 		if err != nil {
 			result, err = p.r.runClient.ActionFailed(p.Key, p.Run, describeAction(action), err)
 			return false, result, err
@@ -47,6 +50,9 @@ func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result 
 	}
 	if planner.HasLookups(next) {
 		return p.performLookups(ctx, next)
+	}
+	if len(p.unused) > 0 { // withdraw those submissions, so that a long wait for quota does not depend on this process
+		return p.act(ctx, planner.Plan{Actions: []planner.Action{planner.PatchStatus{Status: p.Run.Status}}, Requeue: next.Requeue})
 	}
 	return false, reconcile.Result{RequeueAfter: next.Requeue}, nil
 }
@@ -82,11 +88,11 @@ func (p *Pass) perform(ctx context.Context, action planner.Action) (replan bool,
 		}
 		return p.handleCreateResult(a.Request.Name, err)
 	case planner.CreateTaskRun:
-		return p.createChild(ctx, summarizeTaskRun(a.Run), func() (string, error) { return p.API.CreateTaskRun(ctx, a.Run) })
+		return p.createChild(ctx, summarizeTaskRun(a.Run), a.Run, func() (string, error) { return p.API.CreateTaskRun(ctx, a.Run) })
 	case planner.CreateCustomRun:
-		return p.createChild(ctx, summarizeCustomRun(a.Run), func() (string, error) { return p.API.CreateCustomRun(ctx, a.Run) })
+		return p.createChild(ctx, summarizeCustomRun(a.Run), a.Run, func() (string, error) { return p.API.CreateCustomRun(ctx, a.Run) })
 	case planner.CreatePipelineRun:
-		return p.createChild(ctx, summarizePipelineRun(a.Run), func() (string, error) { return p.API.CreatePipelineRun(ctx, a.Run) })
+		return p.createChild(ctx, summarizePipelineRun(a.Run), a.Run, func() (string, error) { return p.API.CreatePipelineRun(ctx, a.Run) })
 	case planner.CreateAssistant:
 		return p.createAssistant(ctx, a.Set)
 	case planner.StoreResolvedDefinition:
@@ -116,30 +122,45 @@ func (p *Pass) handleCreateResult(name string, err error) (replan bool, _ error)
 	}
 }
 
-func (p *Pass) createChild(ctx context.Context, c dag.Child, create func() (string, error),
-) (replan bool, _ error) {
-	// Record the child before creating it, because its watch event can arrive before the create response.
-	var existed bool
-	p.r.store.with(p.Key, func(record *runRecord) { existed = record.addChild(p.Run.UID, c) })
-	if err := p.r.inFlight.Check(p.Key, p.Run.UID); err != nil {
-		return false, err
+// createChild submits a child and creates it; see submission.go.
+func (p *Pass) createChild(ctx context.Context, c dag.Child, object metav1.Object, create func() (string, error)) (replan bool, _ error) {
+	if _, isSubmitted := p.unused[c.ID()]; !isSubmitted {
+		if i := slices.IndexFunc(p.Children, func(o *dag.Child) bool { return o.ID() == c.ID() && !o.MayBelongTo(c.PipelineTask) }); i >= 0 {
+			p.Rejected[c.Name] = errNameOfOtherTask(p.Children[i])
+			return true, nil
+		}
+		if p.childRejected { // without a dry run, each further rejection would cost two status writes
+			if err := p.API.TryChild(ctx, c.Kind, object); err != nil {
+				return p.handleFailedChild(ctx, c, err)
+			}
+		}
+		if replan, err := p.perform(ctx, planner.PatchStatus{Status: p.Run.Status}); replan || err != nil {
+			return replan, err
+		}
 	}
-	// A watch event that arrived after this reconcile read the children may show that the child was already created. Do not run the task twice.
-	if existed && !p.hasChild(c.ID()) {
-		return true, p.observeUnrecordedChildren(ctx)
+	submitted, isUnused := p.unused[c.ID()]
+	if !isUnused { // an earlier create may have succeeded
+		return true, p.observeSubmissions(ctx)
 	}
-	version, err := create()
-	if err != nil && !call.InDoubt(err) {
-		rejected := func(attempt createdChild) bool { return !attempt.createConfirmed && attempt.ID() == c.ID() }
-		p.r.store.with(p.Key, func(record *runRecord) { record.dropChildren(rejected) })
-	}
-	switch {
-	case err == nil:
+	delete(p.unused, c.ID())
+	version, createErr := create()
+	if createErr == nil {
 		p.r.parts.Gate.Wrote(p.Key, p.r.parts.Caches.cacheForKind(c.Kind), version)
-		p.r.store.with(p.Key, func(record *runRecord) { record.confirmChild(p.Run.UID, c.ID()) })
 		p.Children = append(p.Children, &c) // keeps the next plan from creating the child again
 		p.ChildrenListed = false            // the new child's UID is unknown, so the children must be listed again before it can be cancelled
+		p.childRejected = false
 		return false, nil
+	}
+	replan, err := p.handleFailedChild(ctx, c, createErr)
+	if p.Rejected[c.Name] != nil || !call.InDoubt(createErr) && !apierrors.IsAlreadyExists(createErr) && !p.hasChild(c.ID()) {
+		p.unused[c.ID()] = submitted
+	}
+	return replan, err
+}
+
+func (p *Pass) handleFailedChild(ctx context.Context, c dag.Child, err error) (replan bool, _ error) {
+	defer func() { p.childRejected = p.childRejected || p.Rejected[c.Name] != nil }()
+	switch {
 	case apierrors.IsAlreadyExists(err):
 		return true, p.adoptExistingChild(ctx, c, err)
 	case call.IsAnswer(err) && !rejection.MayBeLifted(err):
@@ -173,14 +194,13 @@ func (p *Pass) adoptExistingChild(ctx context.Context, c dag.Child, existsErr er
 	live, err := p.GetChild(ctx, c.Kind, c.Name)
 	switch {
 	case apierrors.IsNotFound(err):
-		return nil // the object was just deleted, so the next plan creates the child
+		return p.observeSubmissions(ctx) // the object was just deleted, and may have been the run's own
 	case err != nil:
 		return fmt.Errorf("get %s: %w", c.Kind, err)
 	}
 	switch controller := metav1.GetControllerOf(live.Object); {
 	case controller != nil && controller.UID == p.Run.UID && !live.MayBelongTo(c.PipelineTask):
-		p.Rejected[c.Name] = fmt.Errorf("the name is taken by a run created for pipeline task %q; rename one of the two tasks: %w",
-			live.PipelineTask, existsErr)
+		p.Rejected[c.Name] = errNameOfOtherTask(&live.Child)
 	case controller != nil && controller.UID == p.Run.UID:
 		p.addFetchedChild(live)
 	case live.Object.GetDeletionTimestamp() != nil,
@@ -190,6 +210,12 @@ func (p *Pass) adoptExistingChild(ctx context.Context, c dag.Child, existsErr er
 		p.Rejected[c.Name] = existsErr
 	}
 	return nil
+}
+
+// errNameOfOtherTask returns the error for a child whose name equals that of another task's child.
+func errNameOfOtherTask(other *dag.Child) error {
+	return fmt.Errorf("the name is taken by a run created for pipeline task %q; rename one of the two tasks: %w", other.PipelineTask,
+		apierrors.NewAlreadyExists(schema.GroupResource{Group: crds.Group, Resource: strings.ToLower(other.Kind) + "s"}, other.Name))
 }
 
 // errNameInUse returns a retryable error for a name that garbage collection will free.
@@ -204,10 +230,16 @@ func (p *Pass) patchStatus(ctx context.Context, action planner.PatchStatus) erro
 	}
 	warnings := p.r.store.updateWarnings(p.Key, p.Run.UID, slices.Clip)
 	action.Status.Annotations = runclient.WithWarnings(p.Run.Status.Annotations, action.Status.Annotations, warnings)
+	submitted, unused := p.nextSubmissions(&action.Status)
+	action.Status.Annotations = submitted.storedIn(action.Status.Annotations)
 	version, err := p.writeStatus(ctx, action.Status)
 	if err != nil {
+		if call.InDoubt(err) {
+			maps.Copy(p.unused, unused) // the next reconcile keeps those that the status has
+		}
 		return err
 	}
+	p.unused = unused
 	before := *p.Run
 	p.Run.ResourceVersion, p.Confirmed = version, true
 	p.AllChildrenKnown = p.AllChildrenKnown || before.Status.PipelineSpec == nil

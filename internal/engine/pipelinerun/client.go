@@ -30,11 +30,15 @@ type Client interface {
 	ListTaskRuns(ctx context.Context, run types.NamespacedName) ([]crds.TaskRun, error)
 	ListCustomRuns(ctx context.Context, run types.NamespacedName) ([]crds.CustomRun, error)
 	ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error)
+	// ChildHistory returns the changes of those children of one kind after a resource version, or runclient.ErrNoHistory.
+	ChildHistory(ctx context.Context, kind string, run types.NamespacedName, since string) ([]runclient.Change[metav1.PartialObjectMetadata], error)
 	PatchPipelineRun(ctx context.Context, key types.NamespacedName, patch []byte) (resourceVersion string, err error)
 	PatchPipelineRunStatus(ctx context.Context, key types.NamespacedName, kind types.PatchType, patch []byte) (resourceVersion string, err error)
 	CreateTaskRun(ctx context.Context, run *crds.TaskRun) (resourceVersion string, err error)
 	CreateCustomRun(ctx context.Context, run *crds.CustomRun) (resourceVersion string, err error)
 	CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (resourceVersion string, err error)
+	// TryChild creates a child as a dry run.
+	TryChild(ctx context.Context, kind string, child metav1.Object) error
 	// The Cancel and End methods set a child's spec.status and message. They return NotFound if
 	// the child is gone, Invalid if it has another UID, and Conflict if it has another version.
 	CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (resourceVersion string, err error)
@@ -116,6 +120,33 @@ func (c *APIClient) ListCustomRuns(ctx context.Context, run types.NamespacedName
 // ListPipelineRuns lists the nested PipelineRuns that have a PipelineRun's label.
 func (c *APIClient) ListPipelineRuns(ctx context.Context, run types.NamespacedName) ([]crds.PipelineRun, error) {
 	return call.List[crds.PipelineRun](ctx, withPipelineRunSelector(c.Tekton().Get(), crds.ResourcePipelineRuns, run), crds.KindPipelineRun)
+}
+
+func (c *APIClient) childResource(kind string) (_ rest.Interface, resource string) {
+	switch kind {
+	case crds.KindCustomRun:
+		return c.tektonV1beta1, crds.ResourceCustomRuns
+	case crds.KindPipelineRun:
+		return c.Tekton(), crds.ResourcePipelineRuns
+	default:
+		return c.Tekton(), crds.ResourceTaskRuns
+	}
+}
+
+// TryChild creates a child as a dry run.
+func (c *APIClient) TryChild(ctx context.Context, kind string, child metav1.Object) error {
+	client, resource := c.childResource(kind)
+	_, err := runclient.Create(ctx, client.Post().Namespace(child.GetNamespace()).Resource(resource).Param("dryRun", metav1.DryRunAll), child)
+	return err
+}
+
+// ChildHistory replays the changes of the runs that have a PipelineRun's label.
+func (c *APIClient) ChildHistory(ctx context.Context, kind string, run types.NamespacedName, since string,
+) ([]runclient.Change[metav1.PartialObjectMetadata], error) {
+	client, resource := c.childResource(kind)
+	children := func() *rest.Request { return withPipelineRunSelector(client.Get(), resource, run) }
+	changes, _, err := runclient.History[metav1.PartialObjectMetadata](ctx, children, since)
+	return changes, err
 }
 
 // SelectPipelineRuns lists the PipelineRuns that match a label selector.

@@ -192,8 +192,8 @@ func (h *harness) doMemory(c transcript.Command) error {
 		if record.completedVersion != "" {
 			h.Printf("that the run has completed")
 		}
-		for _, child := range record.unrecorded {
-			h.Printf("the child %s, which the status may not list", child.Name)
+		for _, child := range record.unused.sorted() {
+			h.Printf("that the submitted child %s has not been created", child.Name)
 		}
 	})
 	return nil

@@ -23,7 +23,7 @@ import (
 	"millrace/wire"
 )
 
-func TestThrottledMatrixNeedsOneCreateAndOneStatusPatchPerCombination(t *testing.T) {
+func TestThrottledMatrixNeedsOneCreateAndTwoStatusPatchesPerCombination(t *testing.T) {
 	const combinations = 64
 	h := newHarness(t, wideMatrix(combinations))
 	h.Do("reconcile")
@@ -37,8 +37,8 @@ func TestThrottledMatrixNeedsOneCreateAndOneStatusPatchPerCombination(t *testing
 		appends += strings.Count(output, "append only")
 	}
 	h.wantOutput("get pipelinerun", "run has succeeded (Succeeded): Tasks Completed: 2 (Failed: 0, Cancelled 0), Skipped: 0")
-	if requests := len(h.Requests) - before; requests != 113 || decodes != 1 {
-		t.Errorf("got %d requests and %d decoded TaskRuns, want 113 (56 creates, 56 status writes and the final one) and 1", requests, decodes)
+	if requests := len(h.Requests) - before; requests != 169 || decodes != 1 {
+		t.Errorf("got %d requests and %d decoded TaskRuns, want 169 (56 submissions, 56 creates, 56 status writes and the final one) and 1", requests, decodes)
 	}
 	if appends < 52 { // a status write sends the whole childReferences list only when the Go slice was reallocated
 		t.Errorf("%d of 56 status writes append to childReferences, want at least 52", appends)

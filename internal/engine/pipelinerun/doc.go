@@ -20,18 +20,19 @@
 //
 //  1. A task, or a matrix combination, gets one child. Its name is deterministic, and an
 //     existing object is adopted only if the run's UID controls it. Before it creates a
-//     child, the reconciler writes the run or reads it from the API server.
+//     child, the reconciler names the child as submitted in the run's status.
 //  2. status.pipelineSpec is stored, with params substituted, before the first child is
 //     created, so later edits of the Pipeline have no effect. Results are never expanded.
 //  3. A task starts only after its dependencies. The run ends as a simple interpreter of the
 //     graph would, whatever calls are lost or rejected and however often the process restarts.
-//  4. A deleted child is not recreated. Its task fails, and the message names the child.
+//  4. A deleted child is not recreated, even if no process has seen it. Its task fails, and
+//     the message names the child. So does a submitted child whose history is lost.
 //  5. A completed run is not written or decoded again. A run that ends early first lists its
 //     children from the API server. A child that appears after the end is cancelled.
 //  6. Children are read as facets, and decoded only for their results. Only a child's
 //     completion or deletion enqueues its parent.
 //  7. A run of one task costs five writes and no read. Each further child costs one create
-//     and at most two status writes.
+//     and at most three status writes.
 //  8. A mistake that the author can fix fails the run, with a message that names it. A quota
 //     or an unavailable webhook is retried, with the cause in the condition.
 //  9. A nested pipeline is a PipelineRun that ends with its parent. A cycle fails the run.

@@ -162,10 +162,13 @@ func (h *harness) features(groupCache *indexer.Indexer) []Feature {
 	})
 }
 
-// describePatch describes a patch that cancels a run or only appends to its status. It returns "" for any other request.
+// describePatch describes a dry run, or a patch that cancels a run or only appends to its status. It returns "" for any other request.
 func describePatch(r *reconciletest.Request) string {
 	if r.PatchType == types.JSONPatchType {
 		return "append only"
+	}
+	if r.DryRun() {
+		return "dry run"
 	}
 	var patch struct{ Spec struct{ Status string } }
 	if r.Verb != "patch" || json.Unmarshal(r.Body, &patch) != nil || patch.Spec.Status == "" {

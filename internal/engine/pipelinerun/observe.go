@@ -36,7 +36,11 @@ func (p *Pass) observe(ctx context.Context, bypassCache bool) error {
 	if err := p.observeChildren(ctx, bypassCache); err != nil {
 		return err
 	}
-	if err := p.observeUnrecordedChildren(ctx); err != nil {
+	if !p.Confirmed && !bypassCache && len(p.missingSubmissions()) > 0 { // a stale run may name a submission that has been withdrawn
+		p.Children = nil
+		return p.observe(ctx, true)
+	}
+	if err := p.observeSubmissions(ctx); err != nil {
 		return err
 	}
 	if bypassCache {
@@ -179,6 +183,9 @@ func (p *Pass) rereadRunFromAPIServer(ctx context.Context) (replan bool, result 
 		return false, reconcile.Result{Requeue: true}, nil
 	case live.Run.ResourceVersion != p.Run.ResourceVersion:
 		p.Run, p.AllChildrenKnown, p.ForFeatures = live.Run, false, planner.ForFeatures{}
+		if err := p.observeSubmissions(ctx); err != nil {
+			return false, result, err
+		}
 		if err := p.observePipeline(ctx); err != nil {
 			return false, result, err
 		}

@@ -58,6 +58,16 @@ func (c *Caches) cacheForKind(kind string) reconcile.Cache {
 	}
 }
 
+// versionOf returns the resource version that the cache of a kind has reached.
+func (c *Caches) versionOf(kind string) string {
+	for _, children := range c.Children {
+		if children.kind == kind {
+			return children.cache.ResourceVersion()
+		}
+	}
+	return ""
+}
+
 // Head is the subset of a PipelineRun that is decoded as a fallback if the whole object is
 // malformed.
 type Head struct {

@@ -26,7 +26,6 @@ type Reconciler struct {
 
 	runClient runclient.Runs[crds.PipelineRun, *crds.PipelineRun]
 	store     runStore
-	inFlight  runclient.InFlight
 }
 
 // New returns a Reconciler with these optional features. It starts no goroutines.
@@ -50,8 +49,6 @@ const MaxPlansPerReconcile = 12
 // Reconcile observes a run, and then plans and acts until the run can advance no further. It is safe for concurrent use with
 // different keys. An error means that an API call failed. An invalid run gets a failed condition, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, key types.NamespacedName) (result reconcile.Result, err error) {
-	r.inFlight.Begin(key)
-	defer r.inFlight.End(key)
 	uid, version, _ := r.parts.Caches.Known(key)
 	if r.store.completedAt(key, version) && !r.HasUnended(uid) && !r.featureHasWork(uid) {
 		return result, nil
@@ -86,7 +83,10 @@ type Pass struct {
 	Kept   notes.Set // the features' notes for later reconciles; they are dropped when another client changes the run
 
 	r              *Reconciler
-	childSnapshots []childSnapshot // one snapshot for each entry of Caches.Children
+	childSnapshots []childSnapshot  // one snapshot for each entry of Caches.Children
+	remaining      []planner.Action // the current action and the later ones of its plan
+	unused         submissions      // the stored submissions for which no child has been created
+	childRejected  bool             // the API server rejected the latest create of a child
 }
 
 // newPass starts from what the last reconcile decoded. bypassCache is true if the caches may lack one of its writes.
@@ -98,6 +98,7 @@ func (r *Reconciler) newPass(key types.NamespacedName) (p *Pass, bypassCache boo
 		last.results, last.kept = nil, nil
 	}
 	p = &Pass{Key: key, Config: r.currentConfig(key.Namespace), API: r.parts.Client, Kept: last.kept, r: r, childSnapshots: last.childSnapshots}
+	p.unused, p.childRejected = r.store.unusedSubmissions(key), last.childRejected
 	p.Observation = planner.Observation{
 		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer, AllChildrenKnown: last.allChildrenKnown,
 		Results: last.results, Rejected: planner.Rejections{},

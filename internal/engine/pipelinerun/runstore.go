@@ -16,10 +16,10 @@ import (
 // A runRecord is all that the reconciler remembers about one PipelineRun. It shrinks to
 // completedVersion when the run completes, and is freed when the run has left the cache.
 type runRecord struct {
-	decoded          *decodedRun    // the run as the last reconcile decoded it; nil during a reconcile
-	hasControls      bool           // the run has fail fast or a parallelism limit
-	unrecorded       []createdChild // children that status.childReferences may not list yet
-	completedVersion string         // the resourceVersion at which the run and its children needed no more work
+	decoded          *decodedRun // the run as the last reconcile decoded it; nil during a reconcile
+	hasControls      bool        // the run has fail fast or a parallelism limit
+	unused           submissions // see Pass.unused
+	completedVersion string      // the resourceVersion at which the run and its children needed no more work
 	deletion         *runclient.Deletion
 	warned           types.UID       // the run that warnings belongs to
 	warnings         runwarning.List // see Pass.Warn; each status write adds those that the run lacks
@@ -33,6 +33,7 @@ type decodedRun struct {
 	confirmedByAPIServer bool            // this process wrote this version of the run or read it from the API server
 	deletedChildren      map[string]bool // children that the API server no longer has; ignored for a child that reappears in the cache
 	allChildrenKnown     bool
+	childRejected        bool
 	kept                 notes.Set
 	// results is kept only for a run with a parallelism limit, whose waiting tasks would otherwise
 	// decode their dependencies again in every reconcile.
@@ -55,7 +56,7 @@ func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	}
 	use(record)
 	switch {
-	case record.decoded == nil && !record.hasControls && len(record.unrecorded) == 0 && record.completedVersion == "" && record.deletion == nil &&
+	case record.decoded == nil && !record.hasControls && len(record.unused) == 0 && record.completedVersion == "" && record.deletion == nil &&
 		len(record.warnings) == 0:
 		delete(s.records, key)
 	case s.records == nil:
@@ -88,20 +89,34 @@ func (s *runStore) takeDecoded(key types.NamespacedName, uid types.UID, resource
 	return last
 }
 
+// unusedSubmissions returns a run's runRecord.unused, which only the run's reconcile may use. The result is not nil.
+func (s *runStore) unusedSubmissions(key types.NamespacedName) submissions {
+	unused := submissions{}
+	s.with(key, func(record *runRecord) {
+		if record.unused != nil {
+			unused = record.unused
+		}
+	})
+	return unused
+}
+
 // save stores what the next reconcile needs. p.Run is nil if the run does not exist.
 func (s *runStore) save(key types.NamespacedName, p *Pass) {
 	var decoded *decodedRun
 	var scheduling controls.Scheduling
 	// Keep a decoded copy only if this controller manages the run. Other runs are not reconciled on completion, so their copy would leak.
 	if p.Run != nil && p.isManaged() && !p.Run.IsDone() && p.DecodeErr == nil {
-		decoded = &decodedRun{p.Run, p.Index, p.childSnapshots, p.Confirmed, p.Gone, p.AllChildrenKnown, p.Kept, nil}
+		decoded = &decodedRun{p.Run, p.Index, p.childSnapshots, p.Confirmed, p.Gone, p.AllChildrenKnown, p.childRejected, p.Kept, nil}
 		scheduling = controls.Of(p.Run)
 		if scheduling.HasLimits() {
 			decoded.results = p.Results
 		}
 	}
 	s.with(key, func(record *runRecord) {
-		record.dropRecordedChildren(p.Run)
+		record.unused = nil
+		if p.Run != nil && len(p.unused) > 0 {
+			record.unused = p.unused
+		}
 		record.decoded, record.hasControls = decoded, scheduling.FailFast || scheduling.HasLimits()
 		if decoded == nil {
 			record.warnings = nil
@@ -136,16 +151,9 @@ func (r *Reconciler) HasControls(key types.NamespacedName) (has bool) {
 	return has
 }
 
-// StepDown drops all that the reconciler remembers, except which children were created. Another leader may
-// change a run, or add children, before the caches show it.
+// StepDown drops all that the reconciler remembers. Another leader may change a run, or add children, before the caches show it.
 func (r *Reconciler) StepDown() {
-	s := &r.store
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for key, record := range s.records {
-		*record = runRecord{unrecorded: record.unrecorded}
-		if len(record.unrecorded) == 0 {
-			delete(s.records, key)
-		}
-	}
+	r.store.mu.Lock()
+	defer r.store.mu.Unlock()
+	r.store.records = nil
 }

@@ -3,7 +3,12 @@ package runclient
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
+	"strings"
+
+	"millrace/internal/base/collect"
 )
 
 type patchOperation struct {
@@ -44,6 +49,8 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 			operations = append(operations, patchOperation{Op: "remove", Path: path})
 		case updated.Kind() == reflect.Slice || isZeroOrEmpty(old):
 			operations = append(operations, patchOperation{"add", path, updated.Interface()})
+		case updated.Type() == reflect.TypeFor[map[string]string]():
+			operations = append(operations, entryOperations(path, old.Interface().(map[string]string), updated.Interface().(map[string]string))...)
 		default:
 			return nil, nil // a nested object changed; replacing it whole could drop its unknown fields
 		}
@@ -53,6 +60,20 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 		return nil, fmt.Errorf("encode the JSON patch: %w", err)
 	}
 	return patch, nil
+}
+
+// entryOperations returns the operations that change the map at path.
+func entryOperations(path string, before, after map[string]string) (operations []patchOperation) {
+	escape := strings.NewReplacer("~", "~0", "/", "~1").Replace
+	for _, key := range slices.Sorted(maps.Keys(collect.Merged(before, after))) {
+		old, existed := before[key]
+		if value, exists := after[key]; !exists {
+			operations = append(operations, patchOperation{Op: "remove", Path: path + "/" + escape(key)})
+		} else if !existed || value != old {
+			operations = append(operations, patchOperation{Op: "add", Path: path + "/" + escape(key), Value: value})
+		}
+	}
+	return operations
 }
 
 func wasAppendedTo(before, after reflect.Value) bool {

@@ -15,8 +15,9 @@ import (
 func TestStatusAppendSendsOnlyNewElements(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 	before := crds.PipelineRunStatus{ChildReferences: refs[:1], SkippedTasks: []crds.SkippedTask{{Name: "s"}},
-		Conditions: crds.Conditions{{Type: "Succeeded", Reason: "Started"}}}
+		Conditions: crds.Conditions{{Type: "Succeeded", Reason: "Started"}}, Annotations: map[string]string{"a/gone": "1", "kept": "1", "~changed": "1"}}
 	after := before
+	after.Annotations = map[string]string{"a/new": "", "kept": "1", "~changed": "2"}
 	after.ChildReferences, after.SkippedTasks, after.Conditions = refs, nil, crds.Conditions{{Type: "Succeeded", Reason: "Running"}}
 	patch, err := StatusAppend(before, after, "7")
 	if err != nil {
@@ -71,14 +72,14 @@ func TestPatchThatAppendsToAStatusListHasConstantSize(t *testing.T) {
 // StatusAppend returns nil when it cannot express the change as an append, and the caller then sends a merge patch.
 func TestStatusAppendReturnsNoPatchIfTheChangeIsNotAListAppend(t *testing.T) {
 	refs := []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}}
-	one := crds.PipelineRunStatus{ChildReferences: refs[:1], ObservedGeneration: 1, Annotations: map[string]string{"a": "1"}}
+	one := crds.PipelineRunStatus{ChildReferences: refs[:1], ObservedGeneration: 1, PipelineSpec: &crds.PipelineSpec{Description: "1"}}
 	for name, change := range map[string]func(*crds.PipelineRunStatus){
 		"nothing": func(*crds.PipelineRunStatus) {},
 		"a copy": func(s *crds.PipelineRunStatus) {
 			s.ChildReferences = []crds.ChildStatusReference{{Name: "a"}, {Name: "b"}}
 		},
-		"a map, too": func(s *crds.PipelineRunStatus) {
-			s.ChildReferences, s.Annotations = refs, map[string]string{"a": "2"}
+		"a nested object, too": func(s *crds.PipelineRunStatus) {
+			s.ChildReferences, s.PipelineSpec = refs, &crds.PipelineSpec{Description: "2"}
 		},
 	} {
 		after := one

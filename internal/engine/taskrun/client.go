@@ -41,7 +41,7 @@ type Client interface {
 	// TryPod returns the error that CreatePod would return, and stores nothing.
 	TryPod(ctx context.Context, pod *corev1.Pod) error
 	// PodHistory returns the changes of the pods with this name after a resource version, and the version that they reach.
-	// It returns ErrNoHistory if some are unknown.
+	// It returns runclient.ErrNoHistory if some are unknown.
 	PodHistory(ctx context.Context, key types.NamespacedName, since string) (events []PodEvent, until string, err error)
 	// HasClaim reports whether the PVC exists and is not being deleted.
 	HasClaim(ctx context.Context, key types.NamespacedName) (bool, error)
@@ -244,4 +244,14 @@ func (c *APIClient) GetBoundVolume(ctx context.Context, key types.NamespacedName
 func (c *APIClient) MergeRequestStatus(ctx context.Context, key types.NamespacedName, patch []byte) error {
 	_, err := runclient.Write(ctx, c.Tekton().Patch(types.MergePatchType).AbsPath(resolution.RequestPath(key.Namespace, key.Name), "status"), patch)
 	return err
+}
+
+// A PodEvent is one change of a pod.
+type PodEvent = runclient.Change[corev1.Pod]
+
+// PodHistory replays the changes of the pods with this name.
+func (c *APIClient) PodHistory(ctx context.Context, key types.NamespacedName, since string) (events []PodEvent, until string, _ error) {
+	return runclient.History[corev1.Pod](ctx, func() *rest.Request {
+		return c.Core().Get().Namespace(key.Namespace).Resource("pods").Param("fieldSelector", "metadata.name="+key.Name)
+	}, since)
 }

@@ -16,6 +16,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/rejection"
+	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
@@ -62,22 +63,22 @@ func (p *Pass) observeMissingPod(ctx context.Context) error {
 	}
 	since := p.Run.Status.Annotations[crds.StatusPodSubmitted]
 	events, until, err := p.API.PodHistory(ctx, p.Named(layout.PodName(p.Run)), since)
-	if errors.Is(err, ErrNoHistory) || err != nil && p.Run.IsCancelled() {
+	if errors.Is(err, runclient.ErrNoHistory) || err != nil && p.Run.IsCancelled() {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("read the history of the missing pod: %w", err)
 	}
-	events = slices.DeleteFunc(events, func(e PodEvent) bool { return layout.RunUID(e.Pod) != p.Run.UID })
+	events = slices.DeleteFunc(events, func(e PodEvent) bool { return layout.RunUID(e.Object) != p.Run.UID })
 	if n := len(events); n > 0 && events[n-1].Type != watch.Deleted {
-		return apierrors.NewConflict(schema.GroupResource{Resource: "pods"}, events[n-1].Pod.Name, errors.New("the pod has just been created"))
+		return apierrors.NewConflict(schema.GroupResource{Resource: "pods"}, events[n-1].Object.Name, errors.New("the pod has just been created"))
 	}
 	events = slices.DeleteFunc(events, func(e PodEvent) bool { // keep the states that show a start, or cannot rule one out
-		return !status.PodStarted(e.Pod) && (e.Type != watch.Deleted || status.NeverStarted(e.Pod))
+		return !status.PodStarted(e.Object) && (e.Type != watch.Deleted || status.NeverStarted(e.Object))
 	})
 	p.store.updateActiveState(p.Key, func(a *activeRun) {
 		if len(events) > 0 {
-			a.deletedPod = events[len(events)-1].Pod
+			a.deletedPod = events[len(events)-1].Object
 		} else {
 			a.ruledOut, a.ruledOutAt = submissionOf(p.Run, p.Run.Status), until
 		}

@@ -148,7 +148,7 @@ internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/ba
   internal/engine/variables, internal/origin, internal/runwarning]
 internal/engine/pipelinerun/runinfo: [crds, internal/engine/childname, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/resolution, internal/engine/timing, internal/engine/variables]
-internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/engine/describe, internal/engine/pipelinerun/dag,
+internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/base/collect, internal/engine/describe, internal/engine/pipelinerun/dag,
   internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo, internal/engine/timing,
   internal/engine/variables, internal/origin]
 internal/engine/pipelinerun/scope: [crds, internal/api/graph, internal/api/reference, internal/engine/legacy, internal/engine/pipelinerun/expand,
@@ -199,7 +199,7 @@ internal/engine/resolution: [crds, internal/api/conversion, internal/api/default
   internal/base/yamlread, internal/engine/variables, internal/origin]
 internal/engine/retrywait: [crds, internal/base/collect]
 internal/engine/runclient: [crds, internal/api/validation, internal/base/collect, internal/base/secretmarks, internal/engine/beside, internal/engine/rejection,
-  internal/engine/resolution, internal/runwarning, reconcile, reconcile/call]
+  internal/engine/resolution, internal/runwarning, reconcile, reconcile/call, wire]
 internal/engine/timing: []
 internal/engine/variables: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/base/jsontree, test/util/cputime]
 internal/engine/waitingpod: []

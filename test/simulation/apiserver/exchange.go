@@ -18,7 +18,7 @@ type Request struct {
 	Subresource string
 	Key         types.NamespacedName
 	OnlyName    string // for a list or watch: the metadata.name field selector
-	Labels      string // for a namespaced list: the label selector
+	Labels      string // for a namespaced list or watch: the label selector
 	Continues   bool   // for a list: it has a continue token
 	Initial     bool   // for a watch: it sets sendInitialEvents
 	Nth         int    // 1 for the first of several identical requests, 2 for the second, and so on

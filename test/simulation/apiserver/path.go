@@ -51,7 +51,7 @@ func (s *Server) parse(r *http.Request, a call) *call {
 	if a.Verb == "list" || a.Verb == "watch" {
 		a.OnlyName = onlyName(a.query.Get("fieldSelector"))
 	}
-	if a.Verb == "list" && a.Key.Namespace != "" {
+	if (a.Verb == "list" || a.Verb == "watch") && a.Key.Namespace != "" {
 		a.Labels = a.query.Get("labelSelector")
 	}
 	return &a

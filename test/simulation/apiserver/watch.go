@@ -57,7 +57,7 @@ func (s *Server) watch(w http.ResponseWriter, r *http.Request, a call) {
 	}
 	defer f.close()
 	var reason metav1.StatusReason
-	if f.broken != nil && a.OnlyName != "" {
+	if f.broken != nil && (a.OnlyName != "" || a.Labels != "") {
 		reason = f.broken.ErrStatus.Reason
 	}
 	s.note(a, http.StatusOK, string(reason))

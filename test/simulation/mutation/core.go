@@ -217,12 +217,10 @@ func Mutations() []Mutation {
 			New: `return PodSubmitted(o.Run) && !o.StartRuledOut && (o.DeletedPod != nil || !mutated("unseen-means-unstarted"))`,
 		},
 		{
-			Name: "shard-forgets-child", Description: "a shard keeps no record of a deleted child run in its own namespace", CaughtBy: "I3",
+			Name: "child-made-anew", Description: "a submitted child run that is missing is created again", CaughtBy: "I3",
 			Dir: "internal/engine/pipelinerun", Plans: []simulation.Plan{{Seed: seed, Workload: "only a watch shows a child", Sharded: true}},
-			Old: `		if !c.createConfirmed || p.hasChild(c.ID()) {
-`,
-			New: `		if !c.createConfirmed || p.hasChild(c.ID()) || mutated("shard-forgets-child") {
-`,
+			Old: `history.complete && !history.names[s.Name] {`,
+			New: `history.complete && !history.names[s.Name] || mutated("child-made-anew") {`,
 		},
 		{
 			Name: "claim-made-anew", Description: "a retry recreates a lost PVC that an earlier attempt used", CaughtBy: "I3",

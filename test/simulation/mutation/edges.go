@@ -30,7 +30,16 @@ func edgeMutations() []Mutation {
 			Name: "history-ignored", Description: "a crash just before a pod is created fails the run, although the history shows no pod", CaughtBy: "I16",
 			Dir: "internal/engine/taskrun", Compare: true,
 			Plans: []simulation.Plan{{Seed: seed, Workload: "one step", Crash: &simulation.Crash{Write: 1, When: apiserver.AfterResponse}}},
-			Old:   `if errors.Is(err, ErrNoHistory) ||`, New: `if mutated("history-ignored") || errors.Is(err, ErrNoHistory) ||`,
+			Old:   `if errors.Is(err, runclient.ErrNoHistory) ||`, New: `if mutated("history-ignored") || errors.Is(err, runclient.ErrNoHistory) ||`,
+		},
+		{ // I16 allows a PipelineRun to fail if the API server has no history of its missing children.
+			Name: "child-history-ignored", Description: "a crash just before a child is created fails its task, although the history shows no child",
+			CaughtBy: "I16", Dir: "internal/engine/pipelinerun", Compare: true,
+			Plans: []simulation.Plan{
+				{Seed: seed, Workload: "pipeline: finally after a failure", Crash: &simulation.Crash{Write: 1, When: apiserver.AfterResponse}},
+				{Seed: seed, Workload: "pipeline: finally after a failure", Crash: &simulation.Crash{Write: 2, When: apiserver.AfterResponse}},
+			},
+			Old: `if errors.Is(err, runclient.ErrNoHistory) ||`, New: `if mutated("child-history-ignored") || errors.Is(err, runclient.ErrNoHistory) ||`,
 		},
 		{ // I30b allows a timeout if the kubelet's report is more than ten minutes late.
 			Name: "report-wait-short", Description: "a task waits only nine minutes for its kubelet's report", CaughtBy: "I30b",

@@ -23,6 +23,7 @@ type cache struct {
 // NewCache returns a cache for the objects of one kind. Later writes to the API server reach the cache at once, unless a test pauses the caches.
 func (c *Cluster) NewCache(kind string, facets ...wire.Facet) *indexer.Indexer {
 	c.caches[kind] = cache{indexer.New(strings.ToLower(kind) + "s"), wire.NewScanner(facets...)}
+	c.caches[kind].store.Apply(fifo.Entry{ResourceVersion: "1"}) // as after an empty list
 	return c.caches[kind].store
 }
 

@@ -9,6 +9,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"millrace/test/util/fixture"
@@ -46,7 +47,7 @@ func (s *Server) LastDeleted(kind, label string) (object []byte) {
 	return object
 }
 
-// replay answers a watch of one core object with the changes since its resourceVersion, and a bookmark.
+// replay answers a watch with the changes since its resourceVersion, and a bookmark.
 func (s *Server) replay(r *Request) ([]byte, error) {
 	since, err := strconv.Atoi(r.Query.Get("resourceVersion"))
 	if err != nil || since < s.compacted {
@@ -56,10 +57,14 @@ func (s *Server) replay(r *Request) ([]byte, error) {
 	bookmark.SetKind(r.Kind)
 	bookmark.SetResourceVersion(strconv.Itoa(s.version))
 	name := strings.TrimPrefix(r.Query.Get("fieldSelector"), "metadata.name=")
+	selector, err := labels.Parse(r.Query.Get("labelSelector"))
+	if err != nil {
+		return nil, err
+	}
 	var body bytes.Buffer
 	for _, e := range append(slices.Clip(s.history), event{Type: watch.Bookmark, Object: bookmark}) {
-		if e.Type == watch.Bookmark || e.version > since && e.Object.GetKind() == r.Kind && e.Object.GetName() == name {
-			e.Object.SetAPIVersion("v1")
+		selected := (name == "" || e.Object.GetName() == name) && selector.Matches(labels.Set(e.Object.GetLabels()))
+		if e.Type == watch.Bookmark || e.version > since && e.Object.GetKind() == r.Kind && selected {
 			if err := json.NewEncoder(&body).Encode(e); err != nil {
 				return nil, err
 			}

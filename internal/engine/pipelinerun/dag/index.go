@@ -236,3 +236,16 @@ func (x *Index) taskAtRefIndex(refIndex int) *Task {
 func (x *Index) runAtRefIndex(refIndex int) Run {
 	return Run{ChildStatusReference: &x.childRefs[refIndex], Child: x.childByRefIndex[refIndex], alreadyInStatus: true}
 }
+
+// UnlistedChildren returns the children that status.childReferences lacks. x may be nil.
+func (x *Index) UnlistedChildren() (unlisted []*Child) {
+	if x == nil {
+		return nil
+	}
+	for i, c := range x.children {
+		if x.refIndexByChild[i] < 0 {
+			unlisted = append(unlisted, c)
+		}
+	}
+	return unlisted
+}

@@ -74,12 +74,10 @@ type unrecordedChildren struct {
 
 func (x *Index) unrecordedChildren() unrecordedChildren {
 	u := unrecordedChildren{map[ChildID]*Child{}, map[ChildID][]*Child{}}
-	for i, c := range x.children {
-		if x.refIndexByChild[i] < 0 {
-			task := ChildID{c.Kind, c.PipelineTask}
-			u.byName[c.ID()] = c
-			u.byTask[task] = append(u.byTask[task], c)
-		}
+	for _, c := range x.UnlistedChildren() {
+		task := ChildID{c.Kind, c.PipelineTask}
+		u.byName[c.ID()] = c
+		u.byTask[task] = append(u.byTask[task], c)
 	}
 	return u
 }

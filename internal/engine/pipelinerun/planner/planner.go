@@ -40,6 +40,7 @@ type Observation struct {
 	Children       []*dag.Child                    // the runs that Run controls; read-only, in any order
 	ChildrenListed bool                            // Children was listed from the API server, not only read from the cache
 	Gone           map[string]bool                 // children that the API server no longer has
+	Untraced       []string                        // those of Gone that were submitted, and may never have been created
 	Results        map[string][]crds.TaskRunResult // task results by child name; empty for a deleted child
 	Rejected       Rejections                      // create requests that the API server rejected in this reconcile
 	Index          *dag.Index                      // optional; reusing it avoids matching the children again
@@ -226,7 +227,7 @@ func (p *Planner) LoadPipeline(spec *crds.PipelineSpec) *failure.Failure {
 func (p *Planner) StatusBuilder() *runstatus.Builder {
 	return &runstatus.Builder{
 		Run: p.Run, DAG: p.DAG, Now: p.Now, DefaultTimeout: p.Config.DefaultTimeout, Verification: p.Lookup.Condition,
-		CancelNote: p.CancelNote, Reports: p.Config.Reports,
+		CancelNote: p.CancelNote, Untraced: p.Untraced, Reports: p.Config.Reports,
 	}
 }
 

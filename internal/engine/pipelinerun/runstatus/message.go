@@ -2,6 +2,7 @@ package runstatus
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"millrace/crds"
@@ -164,7 +165,11 @@ func (b *Builder) describeDeletedChildren() string {
 	for _, t := range b.DAG.Tasks {
 		for _, r := range t.Runs {
 			if (r.Child == nil || r.Child.UID == "" && b.DAG.Gone[r.Name]) && t.State.Unsuccessful() && out.Len() < 500 {
-				fmt.Fprintf(&out, "; %s %q was deleted before the PipelineRun completed", r.Kind, r.Name)
+				fate := "was deleted before the PipelineRun completed"
+				if slices.Contains(b.untraced(), r.Name) {
+					fate = "is missing, and nothing shows whether it ran, so it was not created again"
+				}
+				fmt.Fprintf(&out, "; %s %q %s", r.Kind, r.Name, fate)
 			}
 		}
 	}
