@@ -223,6 +223,10 @@ const AnnotationSecretMarks = "millrace.dev/secret-marks" //nolint:gosec // a ke
 // locates those that the run has left. Package features/masking writes and reads it; see package internal/base/secretfiles.
 const AnnotationSecretFiles = "millrace.dev/secret-files" //nolint:gosec // a key, not a credential
 
+// AnnotationSidecarSecrets is "true" on a pod if a sidecar has a secret and can write to a workspace that other tasks get.
+// Package features/masking writes and reads it.
+const AnnotationSidecarSecrets = "millrace.dev/sidecar-secrets" //nolint:gosec // a key, not a credential
+
 // Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
 const (
 	// AnnotationCache lists the build tools and directories whose files a task keeps between runs, in an OCI registry.
@@ -422,6 +426,8 @@ const (
 	StatusChildrenSubmitted = "millrace.dev/children-submitted"
 	// StatusUntraced lists the missing children of a running PipelineRun for which nothing shows whether they were created.
 	StatusUntraced = "millrace.dev/untraced-children"
+	// StatusParallelWriters, per task of a running PipelineRun, names as JSON the tasks that can leave a secret in its PVC while it runs.
+	StatusParallelWriters = "millrace.dev/parallel-writers."
 	// StatusPodSubmitted is set from just before a TaskRun's pod is created until a step has started. It holds a resourceVersion of the
 	// pods from before the creation.
 	StatusPodSubmitted = "millrace.dev/pod-submitted"

@@ -8,7 +8,7 @@
 //
 //	mask filter [-last | -alone] [-message FILE] [-explain] [-all] [-shared DIRECTORY=SUBPATH]... [-earlier LIST] [-search [-all_files]] SOURCES
 //	mask < VALUE
-//	mask scan -state DIRECTORY [-only_named] [-incomplete] SOURCES
+//	mask scan -state DIRECTORY [-only_named] [-incomplete REASON] SOURCES
 //
 // SOURCES is [-value VALUE]... [-variables NAMES]... [-public PATH=COPY]... [PATH]...
 //
@@ -228,14 +228,14 @@ func runScan(args []string) error {
 	flags := flag.NewFlagSet("scan", flag.ContinueOnError)
 	stateDir := flags.String("state", "", "the `directory` with the registered values")
 	onlyNamed := flags.Bool("only_named", false, "look only at the files that a request names")
-	incomplete := flags.Bool("incomplete", false, "an earlier task has not reported where it left its secrets")
+	incomplete := flags.String("incomplete", "", "the `reason` why the files may have secrets that the sources do not show")
 	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
 	}
 	var unreadable error
-	if *incomplete {
-		unreadable = errors.New("an earlier task could not report which secrets it left in the workspace")
+	if *incomplete != "" {
+		unreadable = errors.New(*incomplete)
 	}
 	for _, v := range given.volumes {
 		v.foreign = true

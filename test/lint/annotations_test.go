@@ -74,7 +74,7 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 // Admission rejects a key that internal/api/validation/keys.go does not list, so a copy of a run with such a key could not be created.
 func TestAdmissionKnowsEveryKeyThatARunCanHave(t *testing.T) {
 	notOnRuns := []string{ // these are on pods, PVCs, Secrets or CRDs, or are prefixes under another domain
-		"AnnotationAllowDeletion",
+		"AnnotationAllowDeletion", "AnnotationSidecarSecrets",
 		"AnnotationCAPublishedAt", "AnnotationCacheWarnings", "AnnotationCreatedAt", "AnnotationLastRun", "AnnotationLateValues", "AnnotationMountedBy",
 		"AnnotationNoSidecars", "AnnotationPodHash", "AnnotationPodInputs", "AnnotationReleasedAt", "AnnotationUploadRecord", "LabelSlot", "LabelWaiting",
 	}

@@ -59,6 +59,27 @@ func Locations(list string) (all []Location) {
 // HasUnknown reports whether a list lacks the locations of some secrets.
 func HasUnknown(list string) bool { return slices.Contains(strings.Fields(list), Unknown) }
 
+// parallelPrefix starts a word that names a task which may leave secrets while the list's own run is running.
+const parallelPrefix = "parallel:"
+
+// WithParallelWriter adds the name of such a task, unless it is empty. Join removes it, because it does not concern later runs.
+func WithParallelWriter(list, task string) string {
+	if task == "" {
+		return list
+	}
+	return strings.TrimSpace(list + " " + parallelPrefix + task)
+}
+
+// ParallelWriter returns the task that WithParallelWriter has added, or "".
+func ParallelWriter(list string) string {
+	for word := range strings.FieldsSeq(list) {
+		if task, ok := strings.CutPrefix(word, parallelPrefix); ok {
+			return task
+		}
+	}
+	return ""
+}
+
 // Join returns the sorted union of lists, without None and invalid words.
 func Join(lists ...string) string {
 	words := strings.Fields(strings.Join(lists, " "))

@@ -97,8 +97,9 @@ internal/engine/features/local: [crds, internal/base/collect, internal/base/exte
   internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
   internal/engine/timing]
 internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretfiles,
-  internal/base/secretmarks, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
-  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
+  internal/base/secretmarks, internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
+  internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope,
   internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
   reconcile/call, test/util/fixture, test/util/require]
 internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,

@@ -1,6 +1,6 @@
 // Package masking keeps secrets out of logs and messages. It tells each step and sidecar where its secrets are, and the program
 // entrypoint/mask reads them and hides them in the log. It also follows a secret that a task passes on in a result or a workspace;
-// see results.go and workspaces.go.
+// see results.go, workspaces.go and parallel.go.
 package masking
 
 import (
@@ -21,8 +21,14 @@ import (
 // TaskRuns attaches the feature to the TaskRun reconciler.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
-		Pod:              pod.Feature{Resize: makeRoom, Add: addToPod},
-		Plan:             planner.Feature{Message: hideInMessage, Progress: recordLocations, Stop: awaitLocations, End: recordMarks, Revise: measureBeforePod},
+		Pod: pod.Feature{Resize: makeRoom, Add: addToPod},
+		Plan: planner.Feature{
+			Message: hideInMessage, Progress: recordLocations, Stop: awaitLocations, Revise: measureBeforePod,
+			End: func(pl *planner.Planner, out *planner.Outcome) {
+				recordMarks(pl, out)
+				recordUnseenPod(pl, out)
+			},
+		},
 		ObservePodInputs: expectSecrets,
 		Rejected:         dropRoom,
 	}
@@ -119,11 +125,11 @@ func filterFor(d *pod.Draft, c corev1.Container, passed []string, options ...str
 	return a
 }
 
-// Scan returns what a trailing container needs to look for the secrets of all steps, whether or not their logs are masked.
+// Scan returns what a trailing container needs to look for the secrets of all steps and sidecars, whether or not their logs are masked.
 // That container must run none of the task's code.
 func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	var all corev1.Container
-	for _, step := range d.Steps {
+	for _, step := range slices.Concat(d.Steps, d.SidecarContainers) {
 		all.Env, all.EnvFrom = pod.AppendNew(all.Env, step.Env...), pod.AppendNew(all.EnvFrom, step.EnvFrom...)
 		for _, m := range step.VolumeMounts {
 			if pod.HoldsSecrets(d.Volume(m.Name)) {
@@ -140,8 +146,8 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
 		command = append(command, "-only_named")
 	}
-	if MayShowSecrets(d.Run) && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
-		command = append(command, "-incomplete")
+	if why := UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
+		command = append(command, "-incomplete="+why)
 	}
 	for _, word := range append(command, secretArgs...) {
 		scan.Flags = append(scan.Flags, "-mask", word)

@@ -190,3 +190,22 @@ func TestVariableIsCopiedOnlyIfItsNameCannotIdentifyIt(t *testing.T) {
 	require.Equal(t, copies, []string{"MILLRACE_SECRET_1_L_Y..Y", "MILLRACE_SECRET_2_B...a", "MILLRACE_SECRET_3_* of small"})
 	require.Equal(t, slices.Contains(c.Args, "-variables=L_X..X=A"), true)
 }
+
+func TestCacheCheckKnowsASidecarsSecrets(t *testing.T) {
+	var scan pod.StepAddition
+	podOf("", `{steps: [{image: i, command: [c]}], sidecars: [{name: s, image: i, command: [c], `+fromSecret+`}]}`, func(in *pod.Input) {
+		in.Config.Features = append(in.Config.Features, pod.Feature{Add: func(d *pod.Draft) (a pod.Addition) { scan = Scan(d); return a }})
+	})
+	require.Equal(t, len(scan.EnvFrom), 1)
+	require.Equal(t, slices.Contains(scan.Flags, "-only_named"), false)
+}
+
+func TestCacheCheckFailsIfATaskWithSecretsRunsInParallel(t *testing.T) {
+	var scan pod.StepAddition
+	podOf(crds.AnnotationSecretFiles+": 'parallel:login'", `{workspaces: [{name: w}], steps: [{image: i, command: [c]}]}`, func(in *pod.Input) {
+		in.Run.Labels = map[string]string{crds.LabelPipelineTask: "reader"}
+		in.Run.Spec.Workspaces = []crds.WorkspaceBinding{{Name: "w", PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "c"}}}
+		in.Config.Features = append(in.Config.Features, pod.Feature{Add: func(d *pod.Draft) (a pod.Addition) { scan = Scan(d); return a }})
+	})
+	require.Contains(t, strings.Join(scan.Flags, " "), `-incomplete=task "login" may leave secrets`)
+}

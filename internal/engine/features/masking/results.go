@@ -29,7 +29,7 @@ const marksResult = "(secrets)"
 func PipelineRuns() pipelinerun.Feature {
 	return pipelinerun.Feature{
 		Results: addPseudoResults,
-		Plan:    pipelineplanner.Feature{BeforeTask: readLocations},
+		Plan:    pipelineplanner.Feature{Start: recordParallelWriters, BeforeTask: readLocations},
 		Children: children.Feature{Finish: func(parent *crds.PipelineRun, req children.Request, child *metav1.ObjectMeta, spec any) {
 			markChild(parent, req, child, spec)
 			passLocations(parent, req, child, spec)
@@ -37,6 +37,7 @@ func PipelineRuns() pipelinerun.Feature {
 		Report: func(b *runstatus.Builder, r *runstatus.Report) {
 			markAndHide(b, r)
 			reportLocations(b, r)
+			dropParallelWriters(r)
 		},
 	}
 }

@@ -21,8 +21,12 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		if len(marks.Find(c)) > 0 {
 			passed = passedSecrets(d.Run)
 		}
+		hasSecrets := isGivenSecrets(d, c) || len(passed) > 0
+		if hasSecrets && modeOf(d) != never && canWrite(sharedMounts(d, c)) { // it runs until after the task's last report
+			a.Annotations = map[string]string{crds.AnnotationSidecarSecrets: "true"}
+		}
 		switch {
-		case !isGivenSecrets(d, c) && len(passed) == 0 && !canReadEarlierSecrets(d, c):
+		case !hasSecrets && !canReadEarlierSecrets(d, c):
 		case modeOf(d) != never && len(c.Command) > 0 && !pod.IsInitSystem(c.Command[0]):
 			message := "-message=" + cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
 			filter := filterFor(d, c, passed, append(workspaceOptions(d, c, false), "-alone", message)...)

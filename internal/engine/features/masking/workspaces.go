@@ -1,6 +1,8 @@
 package masking
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -65,7 +67,7 @@ func workspaceOptions(d *pod.Draft, c corev1.Container, search bool) (options []
 	if canReadEarlierSecrets(d, c) {
 		options = append(options, "-earlier="+d.Run.Annotations[crds.AnnotationSecretFiles])
 	}
-	if search && slices.ContainsFunc(mounts, func(m corev1.VolumeMount) bool { return !m.ReadOnly }) {
+	if search && canWrite(mounts) {
 		options = append(options, searchFlag)
 		if len(d.Status.RetriesStatus) > 0 { // the failed attempt may have been killed before its report
 			options = append(options, "-all_files")
@@ -80,9 +82,24 @@ func workspaceOptions(d *pod.Draft, c corev1.Container, search bool) (options []
 	return options
 }
 
-// MayShowSecrets reports whether a run's workspaces may have secrets that it cannot mask, because an earlier task could not report them.
-func MayShowSecrets(run *crds.TaskRun) bool {
-	return secretfiles.HasUnknown(run.Annotations[crds.AnnotationSecretFiles])
+// UnknownSecrets returns why a run's workspaces may have secrets that it cannot mask, or "".
+func UnknownSecrets(run *crds.TaskRun) string {
+	list := run.Annotations[crds.AnnotationSecretFiles]
+	if secretfiles.HasUnknown(list) {
+		return "an earlier task or its sidecar could not report which secrets it left in the workspace"
+	}
+	if task := secretfiles.ParallelWriter(list); task != "" {
+		return fmt.Sprintf("task %q may leave secrets in the workspace while this task runs (to prevent that, use runAfter, readOnly or another subPath)", task)
+	}
+	return ""
+}
+
+func canWrite(mounts []corev1.VolumeMount) bool {
+	return slices.ContainsFunc(mounts, func(m corev1.VolumeMount) bool { return !m.ReadOnly })
+}
+
+func searches(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, searchFlag) })
 }
 
 // recordLocations stores where the steps have left secrets. Until each has reported, the list is incomplete, and it stays so if the pod vanishes.
@@ -93,6 +110,9 @@ func recordLocations(pl *planner.Planner, s crds.TaskRunStatus) crds.TaskRunStat
 	var lists []string
 	for _, l := range secretfiles.Locations(s.Annotations[crds.AnnotationSecretFiles]) { // those of the earlier attempts
 		lists = append(lists, l.String())
+	}
+	if pl.Pod.Annotations[crds.AnnotationSidecarSecrets] != "" || lostRegisteredSecrets(s) {
+		lists = append(lists, secretfiles.Unknown)
 	}
 	for _, c := range pl.Pod.Spec.Containers {
 		report, skipped := status.SecretFiles(pl.Pod, c.Name)
@@ -111,20 +131,48 @@ func recordLocations(pl *planner.Planner, s crds.TaskRunStatus) crds.TaskRunStat
 	return s
 }
 
+// lostRegisteredSecrets reports whether an earlier attempt could not report a value that it obtained itself. A retry cannot search for it.
+func lostRegisteredSecrets(s crds.TaskRunStatus) bool {
+	isIncomplete := func(attempt crds.TaskRunStatus) bool {
+		return secretfiles.HasUnknown(attempt.Annotations[crds.AnnotationSecretFiles])
+	}
+	return slices.ContainsFunc(s.RetriesStatus, isIncomplete) && s.TaskSpec != nil && slices.ContainsFunc(s.TaskSpec.Steps, registersSecrets)
+}
+
+// recordUnseenPod marks the list as incomplete if the attempt's pod may have run, and vanished before recordLocations saw it.
+func recordUnseenPod(pl *planner.Planner, out *planner.Outcome) {
+	run := pl.Run
+	unseen := !pl.OwnsPod() && len(run.Status.Steps) == 0 && pl.AttemptStarted()
+	if !unseen || run.Labels[crds.LabelPipelineTask] == "" || !bindsSharedWorkspace(run.Annotations, run.Spec.Workspaces) {
+		return
+	}
+	if last := pl.DeletedPod; last == nil || searches(last) || last.Annotations[crds.AnnotationSidecarSecrets] != "" {
+		list := secretfiles.Join(out.Status.Annotations[crds.AnnotationSecretFiles], secretfiles.Unknown)
+		out.Status.Annotations = collect.Merged(out.Status.Annotations, map[string]string{crds.AnnotationSecretFiles: list})
+	}
+}
+
+// bindsSharedWorkspace reports whether a child run with these annotations and bindings has a PVC or a registry workspace.
+func bindsSharedWorkspace(annotations map[string]string, bindings []crds.WorkspaceBinding) bool {
+	assigned := map[string]string{crds.AnnotationWorkspaceInputs: annotations[crds.AnnotationWorkspaceInputs]}
+	registry, _ := crds.RegistryWorkspacesOf(assigned, nil) // an invalid value fails the run
+	return slices.ContainsFunc(bindings, isPVC) || len(registry.Workspaces) > 0
+}
+
 // awaitLocations delays the end of a cancelled or timed-out attempt until its stopped steps have reported where they left secrets.
 func awaitLocations(pl *planner.Planner, out planner.Outcome) (planner.Plan, bool) {
-	searches := slices.ContainsFunc(pl.Pod.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, searchFlag) })
 	stopped := pl.State == planner.Cancelled || pl.State == planner.TimedOut
-	if !searches || !stopped || !status.MayBeAhead(pl.Pod) || pl.NodeProblem() != "" {
+	if !searches(pl.Pod) || !stopped || !status.MayBeAhead(pl.Pod) || pl.NodeProblem() != "" {
 		return planner.Plan{}, false
 	}
 	return pl.StopAndAwaitReport(out, planner.StoppedAttempt{NeedsReport: true}), true
 }
 
+func isPVC(w crds.WorkspaceBinding) bool {
+	return w.PersistentVolumeClaim != nil || w.VolumeClaimTemplate != nil
+}
+
 func sharesWorkspaces(run *crds.PipelineRun) bool {
-	isPVC := func(w crds.WorkspaceBinding) bool {
-		return w.PersistentVolumeClaim != nil || w.VolumeClaimTemplate != nil
-	}
 	return slices.ContainsFunc(run.Spec.Workspaces, isPVC) || len(crds.StoredRegistryWorkspaces(run).Workspaces) > 0
 }
 
@@ -168,10 +216,15 @@ func passLocations(parent *crds.PipelineRun, req children.Request, child *metav1
 	case *crds.PipelineRunSpec:
 		bindings = spec.Workspaces
 	}
-	if len(bindings) == 0 || !sharesWorkspaces(parent) {
+	if !bindsSharedWorkspace(child.Annotations, bindings) {
 		return
 	}
-	if list := knownLocations(parent, req.Results, notes.Get[missingReports](req.Notes)); list != "" {
+	list := knownLocations(parent, req.Results, notes.Get[missingReports](req.Notes))
+	if slices.ContainsFunc(bindings, isPVC) {
+		inherited := secretfiles.ParallelWriter(parent.Annotations[crds.AnnotationSecretFiles])
+		list = secretfiles.WithParallelWriter(list, cmp.Or(parallelWriter(parent, req, spec, list), inherited))
+	}
+	if list != "" {
 		metav1.SetMetaDataAnnotation(child, crds.AnnotationSecretFiles, list)
 	}
 }

@@ -104,11 +104,14 @@ func (c *checker) taskByName(name string) *graph.Node {
 }
 
 // taskSpec returns t's spec, or nil for a custom task or a Task that only the TaskRun can resolve.
-func (c *checker) taskSpec(t *graph.Node) *crds.TaskSpec {
+func (c *checker) taskSpec(t *graph.Node) *crds.TaskSpec { return TaskSpec(c.definitions, t) }
+
+// TaskSpec returns the Task that t runs, or nil if t runs something else or its Task is not known yet.
+func TaskSpec(definitions Definitions, t *graph.Node) *crds.TaskSpec {
 	if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
 		return &t.TaskSpec.TaskSpec
 	}
-	return cmp.Or(c.definitions.Remote[t.Name].Spec, c.definitions.Tasks[runinfo.LocalTaskName(t.PipelineTask)].Spec)
+	return cmp.Or(definitions.Remote[t.Name].Spec, definitions.Tasks[runinfo.LocalTaskName(t.PipelineTask)].Spec)
 }
 
 // mayEmitResult reports whether a task declares the result or has an unknown spec.

@@ -72,7 +72,7 @@ type Builder struct {
 
 	// These fields are computed on first use.
 	taskRunSpecs             map[string]crds.PipelineTaskRunSpec // spec.taskRunSpecs, by task
-	mergedRunSpecs           map[string]crds.PipelineTaskRunSpec // cached results of mergedRunSpec, by task; tasks without an override share the key ""
+	mergedRunSpecs           map[string]crds.PipelineTaskRunSpec // cached results of RunSpec, by task; tasks without an override share the key ""
 	pvcNameVariables         *variables.Set
 	anyTaskMountsSeveralPVCs *bool // caches the return value of combinesClaims
 }
@@ -86,7 +86,7 @@ func NewBuilder(s *scope.Scope, config *Config) *Builder {
 func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	t := req.Task
 	v := b.scope.ForTask(t).Marked()
-	override := b.mergedRunSpec(t.Name)
+	override := b.RunSpec(t.Name)
 	tr := &crds.TaskRun{
 		APIVersion: crds.APIVersion, Kind: crds.KindTaskRun,
 		ObjectMeta: b.childMetadata(req, override, crds.KindTaskRun),
@@ -144,7 +144,7 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 	t := req.Task
 	v := b.scope.ForTask(t).Marked()
-	override := b.mergedRunSpec(t.Name)
+	override := b.RunSpec(t.Name)
 	cr := &crds.CustomRun{
 		APIVersion: crds.APIVersionCustomRuns, Kind: crds.KindCustomRun,
 		ObjectMeta: b.childMetadata(req, override, crds.KindCustomRun),
@@ -180,7 +180,7 @@ func (b *Builder) CustomRun(req Request) (_ *crds.CustomRun, err error) {
 func (b *Builder) PipelineRun(req Request) (_ *crds.PipelineRun, err error) {
 	t := req.Task
 	v := b.scope.ForTask(t).Marked()
-	override := b.mergedRunSpec(t.Name)
+	override := b.RunSpec(t.Name)
 	pr := &crds.PipelineRun{
 		APIVersion: crds.APIVersion, Kind: crds.KindPipelineRun,
 		ObjectMeta: b.childMetadata(req, override, crds.KindPipelineRun),
@@ -305,9 +305,9 @@ func isParentOnlyAnnotation(annotation string) bool {
 		annotation == crds.AnnotationSkipFinally
 }
 
-// mergedRunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.
+// RunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.
 // Results are cached and shared between tasks, so callers must not modify them.
-func (b *Builder) mergedRunSpec(task string) crds.PipelineTaskRunSpec {
+func (b *Builder) RunSpec(task string) crds.PipelineTaskRunSpec {
 	run := b.scope.Run
 	if b.taskRunSpecs == nil {
 		b.taskRunSpecs = runinfo.ByName(run.Spec.TaskRunSpecs, func(s crds.PipelineTaskRunSpec) string { return s.PipelineTaskName })

@@ -123,15 +123,20 @@ func (b *Builder) allPVCNames() []string {
 func (b *Builder) combinesClaims() bool {
 	if b.anyTaskMountsSeveralPVCs == nil {
 		b.anyTaskMountsSeveralPVCs = new(len(b.allPVCNames()) > 1 && slices.ContainsFunc(b.scope.Graph.Nodes, func(t graph.Node) bool {
-			workspaces := t.Workspaces
-			if t.TaskSpec != nil && !runinfo.IsCustomTask(t.PipelineTask) {
-				spec := &t.TaskSpec.TaskSpec
-				workspaces, _ = b.embeddedWorkspaces(&t, spec, expand.References(spec)) // an error is reported later, when the child is built
-			}
-			return len(b.ClaimNames(workspaces)) > 1
+			return len(b.ClaimNames(b.Workspaces(&t))) > 1
 		}))
 	}
 	return *b.anyTaskMountsSeveralPVCs
+}
+
+// Workspaces returns t's workspaces, including those that an embedded task gets without a binding.
+func (b *Builder) Workspaces(t *graph.Node) []crds.WorkspacePipelineTaskBinding {
+	if t.TaskSpec == nil || runinfo.IsCustomTask(t.PipelineTask) {
+		return t.Workspaces
+	}
+	spec := &t.TaskSpec.TaskSpec
+	workspaces, _ := b.embeddedWorkspaces(t, spec, expand.References(spec)) // an error is reported later, when the child is built
+	return workspaces
 }
 
 // childWorkspaces returns a child's bindings, omitting those that the run does not provide.

@@ -28,7 +28,8 @@ type Feature struct {
 	Prepare func(*Planner, *crds.PipelineRun) *failure.Failure
 
 	// Start is called last before a valid run starts. s has the substituted pipeline, and written is the pipeline as its
-	// author wrote it. Start returns a plan and true to do something else first, such as a lookup.
+	// author wrote it. Start returns a plan and true to do something else first, such as a lookup. It may also add to
+	// s.Run.Status.Annotations, which belong to the first status.
 	Start func(p *Planner, s *scope.Scope, written *crds.PipelineSpec) (Plan, bool)
 
 	// The remaining hooks are for features that change the course of a run.
