@@ -17,7 +17,7 @@ spec:
   taskRunTemplate:
     podTemplate:
       env: [{name: HOME, value: /tekton/home}, {name: CI, value: "true"}]
-      securityContext: {runAsUser: 65534, runAsNonRoot: true, fsGroup: 65534, seccompProfile: {type: RuntimeDefault}}
+      securityContext: {runAsUser: 65534, fsGroup: 65534, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
   workspaces:
   - {name: source, emptyDir: {}}
   - {name: git-auth, secret: {secretName: "{{ git_auth_secret }}"}}

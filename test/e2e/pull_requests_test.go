@@ -33,7 +33,7 @@ func TestPullRequestGuideRunsLocally(t *testing.T) {
 	s.expectParts(shell.run(apply), secret)
 	shell.run(`echo 'test -e "$CCACHE_DIR/file" && echo Found as $(id -u); date >"$CCACHE_DIR/file"' >test.sh
 sed -i 's|^      taskSpec:$|&\n        metadata: {annotations: {millrace.dev/cache: ccache}}|' .tekton/ci.yaml
-sed -i 's/65534/1000680000/' .tekton/ci.yaml`)
+sed -i 's/65534/1000680000/g' .tekton/ci.yaml`)
 	s.expectParts(shell.run("millrace run --plain"), "Cache ccache of test: miss, saved")
 	s.expectParts(shell.run("millrace run --plain"), "Found as 1000680000", "Cache ccache of test: hit")
 }
