@@ -119,8 +119,11 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 			"test", []string{"-e '.[test]'", "-r tests/requirements.txt", "no tests: docs/requirements.txt"},
 		},
 		"a Django site": {
-			files{"requirements/base.txt": "", "requirements/local.txt": "", "site/manage.py": "django", "site/polls/tests.py": pythonTestFile},
-			"test", []string{"-r requirements/base.txt", "-r requirements/local.txt", "cd site", "python manage.py test"},
+			files{
+				"requirements/base.txt": "", "requirements/local.txt": "", "site/manage.py": "django", "site/polls/tests.py": pythonTestFile,
+				"site/site/settings.py": "ManifestStaticFilesStorage",
+			},
+			"test", []string{"-r requirements/base.txt", "-r requirements/local.txt", "cd site\npython manage.py collectstatic", "python manage.py test"},
 		},
 		"Python services": {
 			files{"pyproject.toml": "[tool.ruff]", "a/requirements.txt": "", "a/test_a.py": pythonTestFile, "b/poetry.lock": "", "b/pyproject.toml": "", "b/tests.py": pythonTestFile},

@@ -148,6 +148,9 @@ func pythonScript(p *project, run string, install ...string) script {
 		if dir := path.Dir(manage); dir != "." { // Django looks for tests below the current directory
 			install = append(install, "cd "+quote(dir))
 		}
+		if needsStaticFiles(p) {
+			install = append(install, run+"python manage.py collectstatic --noinput")
+		}
 		return script{setup: install, test: run + "python manage.py test", ran: `^Ran [1-9]`}
 	}
 	test := run + "python -m pytest"
@@ -175,6 +178,14 @@ func djangoManager(p *project) string {
 		}
 	}
 	return ""
+}
+
+// needsStaticFiles reports whether Django's settings name a storage that renders no page until the files are collected.
+func needsStaticFiles(p *project) bool {
+	return slices.ContainsFunc(p.tree.files, func(file string) bool {
+		name := p.relative(file)
+		return !strings.HasPrefix(name, "../") && strings.Contains(name, "settings") && strings.Contains(p.readFile(name), "ManifestStaticFilesStorage")
+	})
 }
 
 func installWithPip(name string) string {
