@@ -179,7 +179,9 @@ func TestPatchOfAValueThatTheTransformHidIsRejected(t *testing.T) {
 		{"nil map", ".spec.colors", transform.Cut(wire.Path{"spec", "colors", "big"}), func(g *partialGadget) { g.Spec.Colors = nil }},
 		{"nil pointer", ".spec.count", transform.Cut(wire.Path{"spec", "count", "max"}), func(g *partialGadget) { g.Spec.Count = nil }},
 		{"rewritten value", ".spec.colors.big", redact, func(g *partialGadget) { g.Spec.Colors["big"] += ",new" }},
-		{"default transform", ".metadata.annotations." + lastApplied, nil, func(g *partialGadget) { metav1.SetMetaDataAnnotation(&g.ObjectMeta, lastApplied, "{}") }},
+		{"default transform", ".metadata.annotations." + lastApplied, nil, func(g *partialGadget) {
+			metav1.SetMetaDataAnnotation(&g.ObjectMeta, lastApplied, "{}")
+		}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -17,18 +17,18 @@ func TestPodTemplateIsMergedOnceForAllChildRuns(t *testing.T) {
 		TaskRunSpecs:    []crds.PipelineTaskRunSpec{{PipelineTaskName: "own", PodTemplate: &crds.PodTemplate{RuntimeClassName: &class}}},
 	}}}}
 	for _, task := range []string{"own", "a"} {
-		first := d.mergedRunSpec(task)
-		if n := testing.AllocsPerRun(1000, func() { d.mergedRunSpec(task) }); n != 0 {
+		first := d.RunSpec(task)
+		if n := testing.AllocsPerRun(1000, func() { d.RunSpec(task) }); n != 0 {
 			t.Errorf("%s: a repeated merge made %v allocations, want 0", task, n)
 		}
-		if again := d.mergedRunSpec(task); again.PodTemplate != first.PodTemplate || first.PodTemplate.NodeSelector["zone"] != "a" {
+		if again := d.RunSpec(task); again.PodTemplate != first.PodTemplate || first.PodTemplate.NodeSelector["zone"] != "a" {
 			t.Errorf("%s: %+v, then %+v", task, first.PodTemplate, again.PodTemplate)
 		}
 		if (first.PodTemplate.RuntimeClassName != nil) != (task == "own") {
 			t.Errorf("%s: unexpected runtimeClassName %v", task, first.PodTemplate.RuntimeClassName)
 		}
 	}
-	if d.mergedRunSpec("b").PodTemplate != d.mergedRunSpec("a").PodTemplate {
+	if d.RunSpec("b").PodTemplate != d.RunSpec("a").PodTemplate {
 		t.Error("tasks without taskRunSpecs do not share one pod template")
 	}
 }
