@@ -19,7 +19,7 @@ import (
 func noFalseSuccess(c checker) {
 	k := successCheck{
 		checker: c, definitions: map[definitionKey]crds.PipelineSpec{}, replaced: map[definitionKey][]replacedPipeline{},
-		submitted: map[*Run]crds.PipelineRunSpec{}, source: map[*Run]*Run{},
+		submitted: map[*Run]crds.PipelineRunSpec{}, source: map[*Run]*Run{}, started: map[*Run]crds.PipelineSpec{},
 	}
 	c.onWrite("pipelines", func(e apiserver.Exchange) {
 		if !isController(e.Actor) {
@@ -46,6 +46,9 @@ func noFalseSuccess(c checker) {
 		}
 	})
 	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
+		if before.Status.PipelineSpec == nil && after.Status.PipelineSpec != nil && k.submitted[p].PipelineRef != nil {
+			k.seeStart(p, *after.Status.PipelineSpec)
+		}
 		if before.Status.Annotations[crds.StatusContinues] != after.Status.Annotations[crds.StatusContinues] {
 			for _, source := range c.sourcesOf(p) {
 				k.source[p] = source
@@ -62,6 +65,7 @@ type successCheck struct {
 	definitions map[definitionKey]crds.PipelineSpec  // the Pipelines that users and resolvers have provided
 	replaced    map[definitionKey][]replacedPipeline // their earlier versions
 	submitted   map[*Run]crds.PipelineRunSpec        // the spec with which a user created each PipelineRun
+	started     map[*Run]crds.PipelineSpec           // the version of its Pipeline that each started run must execute
 	source      map[*Run]*Run                        // maps each rerun to its original run
 }
 
@@ -82,21 +86,44 @@ func (k successCheck) pipelineOf(p *Run) crds.PipelineSpec {
 	if embedded := k.submitted[p].PipelineSpec; embedded != nil {
 		return *embedded
 	}
-	ref := k.submitted[p].PipelineRef
-	key := definitionKey{p.Key.Namespace, ref.Resolver, ref.Name}
-	if len(ref.Params) > 0 {
-		key.name = ref.Params[0].Value.StringVal
+	if spec, ok := k.started[p]; ok {
+		return spec
 	}
-	for _, old := range k.replaced[key] { // a run may execute any version that has existed since its creation
-		if stored := p.pipelineRun().Status.PipelineSpec; old.at.After(p.created) && stored != nil && len(stored.Tasks) == len(old.spec.Tasks) {
-			return old.spec
-		}
-	}
+	key := k.definitionOf(p)
 	spec, known := k.definitions[key]
 	if !known {
 		k.reportf("%s runs the Pipeline %v, which no user or resolver has provided", p, key)
 	}
 	return spec
+}
+
+func (k successCheck) definitionOf(p *Run) definitionKey {
+	ref := k.submitted[p].PipelineRef
+	key := definitionKey{p.Key.Namespace, ref.Resolver, ref.Name}
+	if len(ref.Params) > 0 {
+		key.name = ref.Params[0].Value.StringVal
+	}
+	return key
+}
+
+// seeStart fixes the version of its Pipeline that a run must execute. That is the present one, unless the run has stored the tasks of
+// one that a user has replaced since the run's creation.
+func (k successCheck) seeStart(p *Run, stored crds.PipelineSpec) {
+	names := func(spec crds.PipelineSpec) (all []string) {
+		for _, t := range tasksOf(spec) {
+			all = append(all, t.Name)
+		}
+		return all
+	}
+	key := k.definitionOf(p)
+	if spec, known := k.definitions[key]; known {
+		k.started[p] = spec
+	}
+	for _, old := range k.replaced[key] {
+		if old.at.After(p.created) && slices.Equal(names(old.spec), names(stored)) {
+			k.started[p] = old.spec
+		}
+	}
 }
 
 // commandsOf returns the step commands that have started for the runs and their descendants.

@@ -26,21 +26,34 @@ func (c checker) onDeliveries(do func(*delivery, *Run)) {
 	})
 }
 
-// deploysLikeAFullRun checks invariant I36. A fault may fail any run, and may delay it until the next run cancels it or edits its Pipeline.
+// deploysLikeAFullRun checks invariant I36.
 func deploysLikeAFullRun(c checker) {
+	gated := map[*Run]bool{} // for a run that a fault kept from starting until the next edit of the Pipeline: whether it got the gate
+	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
+		if before.Status.PipelineSpec == nil && after.Status.PipelineSpec != nil && c.gateChangedSince(p) {
+			gated[p] = slices.ContainsFunc(after.Status.PipelineSpec.Tasks, func(t crds.PipelineTask) bool { return t.Name == "gate" })
+		}
+	})
 	c.onDeliveries(func(d *delivery, run *Run) {
 		found, raced := c.otherDeployment(d, run)
 		if run.pipelineRun().Status.Annotations[crds.StatusContinues] != "" {
 			c.Counts["retests_continued"]++
 		}
-		switch c.Counts["deliveries_judged"]++; {
-		case raced, !c.faultless && run.Completed.Sub(run.created) > deliveryInterval-10*time.Second:
+		full := *d
+		if hasGate, edited := gated[run]; edited {
+			full.gated = hasGate
+		}
+		if raced { // only the smoke test's verdict is open
 			c.Counts["races"]++
-		case wasSuperseded(run): // see newestCommitIsTested
-		case run.final.Reason == string(crds.PipelineRunReasonRerunUnavailable) && !c.faultless: // a fault has deleted or delayed its source
-		case !run.final.failed && !d.passes():
+			full.commit = goodCommit
+		}
+		switch c.Counts["deliveries_judged"]++; {
+		case !run.final.failed && !full.passes():
 			c.reportf("%s passes, but a full run fails%s", d, found)
-		case run.final.failed && d.passes() && !run.isDisturbed():
+		case raced:
+		case run.final.failed && wasSuperseded(run): // see newestCommitIsTested
+		case run.final.Reason == string(crds.PipelineRunReasonRerunUnavailable) && !c.faultless && !c.couldContinue(run):
+		case run.final.failed && full.passes() && !run.isDisturbed():
 			c.reportf("%s fails (%s), but a full run passes%s", d, run.final.Message, found)
 		case found != "":
 			c.reportf("%s has the right verdict only by chance%s", d, found)
@@ -48,16 +61,32 @@ func deploysLikeAFullRun(c checker) {
 	})
 }
 
-// otherDeployment describes what a run's smoke test found, if another run had deployed that. raced is true if the other run's pod
-// did so after this run had started, as it can on an unreachable node. That can happen to a full run too.
+// gateChangedSince reports whether the gate has been added or removed since a delivery's run was created.
+func (c checker) gateChangedSince(run *Run) bool {
+	i := slices.IndexFunc(c.deliveries, func(d *delivery) bool { return d.name == run.Key.Name })
+	return i >= 0 && slices.ContainsFunc(c.deliveries[i+1:], func(later *delivery) bool {
+		return later.gated != c.deliveries[i].gated && slices.ContainsFunc(c.PipelineRuns, func(r *Run) bool { return r.Key.Name == later.name })
+	})
+}
+
+// couldContinue reports whether a rerun's source had run tasks and failed when the rerun was created, and still exists.
+func (c checker) couldContinue(rerun *Run) bool {
+	return slices.ContainsFunc(c.sourcesOf(rerun), func(source *Run) bool {
+		return !source.Deleted && source.final.failed && source.Completed.Before(rerun.created) && len(source.children) > 0
+	})
+}
+
+// otherDeployment describes what a run's smoke tests found, if another run had deployed that. raced is true if each time, the other
+// run's pod did so after this run had started, as it can on an unreachable node. That can happen to a full run too.
 func (c checker) otherDeployment(d *delivery, run *Run) (found string, raced bool) {
+	raced = !c.faultless
 	for _, pod := range filtered(c.pods, func(pod *Pod) bool { return c.deliveryOf(pod) == d }) {
 		for _, tested := range filtered(pod.tested, func(tested deployment) bool { return tested.commit != d.commit }) {
 			found = "; its smoke test found " + cmp.Or(tested.commit, "no deployment")
-			raced = raced || !c.faultless && tested.at.After(run.created) && c.deliveryOf(tested.writer) != d
+			raced = raced && tested.at.After(run.created) && c.deliveryOf(tested.writer) != d
 		}
 	}
-	return found, raced
+	return found, raced && found != ""
 }
 
 func wasSuperseded(run *Run) bool { return run.pipelineRun().Spec.Status != "" }

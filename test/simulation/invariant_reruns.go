@@ -13,13 +13,14 @@ import (
 // reusedOnce checks invariant I19: a rerun reuses the original run's PVC and succeeded tasks. If it repeats such a task, its status must say so.
 func reusedOnce(c checker) {
 	reusable := map[*Run]map[workKey]bool{} // for each rerun, the tasks and matrix combinations that succeeded in the original run
-	c.onPipelineRunUpdate(func(p *Run, _, after *crds.PipelineRun) {
+	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
 		reuses := after.Status.Annotations["millrace.dev/origin"] != ""
 		if after.Labels[labelCopy] != "" && (reuses || after.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
 			c.reportf("%s is a copy of a rerun and does not run every task: %s", p, p.state())
 		}
-		if after.Status.Annotations[crds.StatusNotReused] != "" && !reuses { // the status says that every task runs
-			delete(reusable, p)
+		starts := before.Status.PipelineSpec == nil && after.Status.PipelineSpec != nil
+		if starts && !reuses && after.Status.Annotations[crds.StatusNotReused] != "" && !slices.ContainsFunc(c.sourcesOf(p), p.hasPipelineOf) {
+			delete(reusable, p) // its Pipeline has changed, and its status says that every task runs
 		}
 		if reuses && reusable[p] == nil {
 			reusable[p] = succeededWork(c.sourcesOf(p), reusable)
@@ -41,6 +42,10 @@ func reusedOnce(c checker) {
 			}
 		}
 	})
+}
+
+func (r *Run) hasPipelineOf(other *Run) bool {
+	return text(r.pipelineRun().Status.PipelineSpec) == text(other.pipelineRun().Status.PipelineSpec)
 }
 
 func (r *Run) hasFinallyTask(name string) bool {

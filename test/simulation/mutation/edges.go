@@ -74,6 +74,47 @@ func edgeMutations() []Mutation {
 			Old: `if !claim.uploaded && !v.reusedTasksUse(claim) {`,
 			New: `if !claim.uploaded && !v.reusedTasksUse(claim) || mutated("new-pvc-for-one-task") && len(plan.Reused) == 1 {`,
 		},
+		{ // I19 allows a rerun to repeat every task if its Pipeline has changed.
+			Name: "edit-imagined", Description: "a rerun repeats every task because of an edit that nobody has made", CaughtBy: "I19",
+			Dir: "internal/engine/features/rerun", Plans: workloadOnly("rerun"),
+			Old: `rerunplan.RanPipeline(p.Run, s.Run.Status.PipelineSpec) {`,
+			New: `rerunplan.RanPipeline(p.Run, s.Run.Status.PipelineSpec) && !mutated("edit-imagined") {`,
+		},
+		{ // I29 allows a version of the Pipeline that was replaced after the run's creation.
+			Name: "pipeline-outdated", Description: "a run executes a version of its Pipeline that was replaced before its creation", CaughtBy: "I29",
+			Dir: "internal/engine/pipelinerun", Plans: deployments(36),
+			Old: `crds.KindPipeline, from, p.GetPipeline)
+	}
+	return err`,
+			New: `crds.KindPipeline, from, p.GetPipeline)
+	}
+	if mutated("pipeline-outdated") && p.Pipeline != nil {
+		p.Pipeline = mutationFirstValue([2]any{p.r, p.Pipeline.UID}, p.Pipeline)
+	}
+	return err`,
+		},
+		{ // I36 allows a superseded run to fail.
+			Name: "superseded-passes", Description: "a superseded run passes, although a full run fails", CaughtBy: "I36",
+			Dir: "internal/engine/pipelinerun/runstatus", Plans: deployments(1),
+			Old: `	status.CompletionTime = timing.CompletionTime(b.Now, *status.StartTime)
+`,
+			New: `	status.CompletionTime = timing.CompletionTime(b.Now, *status.StartTime)
+	if mutated("superseded-passes") && b.Run.Spec.Status != "" {
+		condition = succeededCondition(crds.PipelineRunReasonSuccessful, "")
+	}
+`,
+		},
+		{ // I36 allows a run that a fault delays to get the Pipeline's next version, or to find another run's deployment.
+			Name: "slow-run-passes", Description: "a run that a fault has delayed passes, although a full run fails", CaughtBy: "I36",
+			Dir: "internal/engine/pipelinerun/runstatus", Plans: []simulation.Plan{simulation.RandomPlan(simulation.Deployments, 1)},
+			Old: `	delete(status.Annotations, crds.StatusNamedMatrices)
+`,
+			New: `	delete(status.Annotations, crds.StatusNamedMatrices)
+	if mutated("slow-run-passes") && b.Run.Spec.Status == "" && b.Now.Sub(b.Run.CreationTimestamp.Time) > 75*time.Second {
+		condition = succeededCondition(crds.PipelineRunReasonSuccessful, "")
+	}
+`,
+		},
 		{ // I33 allows the refusal of a rerun whose source was refused.
 			Name: "second-rerun-refused", Description: "a rerun is refused because its source was a rerun", CaughtBy: "I33",
 			Dir: "internal/engine/rerunplan", Plans: history(115),
