@@ -50,7 +50,9 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 		case updated.Kind() == reflect.Slice || isZeroOrEmpty(old):
 			operations = append(operations, patchOperation{"add", path, updated.Interface()})
 		case updated.Type() == reflect.TypeFor[map[string]string]():
-			operations = append(operations, entryOperations(path, old.Interface().(map[string]string), updated.Interface().(map[string]string))...)
+			oldEntries, _ := reflect.TypeAssert[map[string]string](old)
+			newEntries, _ := reflect.TypeAssert[map[string]string](updated)
+			operations = append(operations, entryOperations(path, oldEntries, newEntries)...)
 		default:
 			return nil, nil // a nested object changed; replacing it whole could drop its unknown fields
 		}
