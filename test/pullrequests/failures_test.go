@@ -95,18 +95,12 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 			[]string{"StepFailed", "FAIL login"}, []string{"test failed", "other failed", "FAIL login", "unused variable"},
 		},
 		"nested pipeline": {nested(fail), "true", []string{"outer/a: StepFailed", "FAIL login"}, []string{"outer", "FAIL login"}},
-		"50,000 lines":    {plain, "seq 50000; " + fail, []string{"50000", "FAIL login"}, []string{"FAIL login"}},
 		"one huge line in the list": {
 			nested(`echo FAIL login; head -c 2000000 /dev/zero | tr '\0' x; exit 1`), "true", []string{"FAIL login"}, []string{"FAIL login"},
 		},
 		"markup in the list": {
 			nested(`printf '\033[31mFAIL\033[0m a.go:7: it\n</pre></td>\n\n# Heading\n@stranger see #1\nwant <nil>, got &amp;\n'; exit 1`), "true",
 			[]string{"| FAIL a.go:7: it\n  | </pre></td>\n  | # Heading\n  | @stranger see #1\n  | want <nil>, got &amp;"}, []string{"want <nil>"},
-		},
-		"sidecar's crash": {
-			with(steps, `        sidecars: [{name: db, image: busybox, script: "echo FATAL no password; exit 3",
-          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]`+"\n"+steps), "sleep 3; echo connection refused; exit 1",
-			[]string{"SidecarFailed", "connection refused"}, []string{"FATAL no password", "connection refused"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -129,6 +123,42 @@ func TestStartersCommentNamesTheCause(t *testing.T) {
 			require.Equal(t, strings.Contains(described+p.kubectl("get", "pipelineruns,taskruns,events", "-o", "yaml"), p.token), false)
 		})
 	}
+}
+
+// The step exits only when its log is complete, because containerd 1.6 drops the output that it has not copied by then.
+func TestCommentQuotesTheEndOfALongLog(t *testing.T) {
+	t.Parallel()
+	testimage.LoadGit(t)
+	p := newProject(t, "starter-")
+	p.script("exit", hold)
+	commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": scriptStarter(t), "test.sh": "seq 50000; echo FAIL login; " + fetchScript("exit")})
+	p.propose(p.owner)
+	p.expectStarted("exit")
+	eventually(t, "the log's last line", func() bool {
+		return p.kubectl("logs", "-l", "tekton.dev/pipelineTask=test", "-c", "step-test", "--tail=1") == "FAIL login"
+	})
+	p.script("exit", "exit 1")
+	p.expectCheck(commit, "pending failure")
+	require.Contains(t, p.shownSnippet(), "50000\nFAIL login")
+	p.kubectl("delete", "pods", "--all")
+	require.Contains(t, p.millrace("describe", "--last")(), "FAIL login")
+}
+
+// The starter's task has the git Secret, so Millrace does not keep the log of its sidecar.
+func TestCrashedSidecarsLogLastsAsLongAsItsPod(t *testing.T) {
+	t.Parallel()
+	testimage.LoadGit(t)
+	p := newProject(t, "starter-")
+	file := edited(t, scriptStarter(t), "        steps:", `        sidecars: [{name: db, image: busybox, script: "echo FATAL no password; exit 3",
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}}]
+        steps:`)
+	commit := p.push(p.owner, map[string]string{".tekton/ci.yaml": file, "test.sh": "sleep 3; echo connection refused; exit 1"})
+	p.propose(p.owner)
+	p.expectCheck(commit, "pending failure")
+	require.Contains(t, p.shownSnippet(), "SidecarFailed", "connection refused")
+	require.Contains(t, p.millrace("describe", "--last")(), "FATAL no password", "connection refused")
+	p.kubectl("delete", "pods", "--all")
+	require.Contains(t, p.millrace("describe", "--last")(), "LogNotKept", "connection refused")
 }
 
 func TestCommentNamesInvalidYAML(t *testing.T) {
