@@ -20,7 +20,7 @@ system patch configmap feature-flags --patch '{"data": {"enable-api-fields": "al
 ensure_configmap config-defaults
 system patch configmap config-defaults --patch '{"data": {"workspace-plain-http": "10.99.0.1"}}'
 ensure_configmap tekton-pruner-default-spec --from-literal='global-config=enforcedConfigLevel: resource'
-system auth can-i list configmap/tekton-pruner-namespace-spec -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
+system auth can-i delete pipelineruns.tekton.dev -A --as system:serviceaccount:tekton-pipelines:millrace-controller ||
   system patch clusterrole millrace-controller --type json --patch-file manifests/components/pruning/rbac.yaml
 system set env deployment/millrace-controller PRUNE_INTERVAL=5s REGISTRY_MIRROR=http://10.99.0.1:5000
 system rollout status deployment/millrace-controller --timeout=5m
