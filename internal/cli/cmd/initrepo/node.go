@@ -11,9 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"millrace/internal/base/collect"
+	"millrace/internal/base/yamlread"
 )
 
 // nodeTestRan matches the summaries of Jest, Vitest, Mocha, Node.js, AVA, Jasmine, Karma, Playwright, uvu and TAP.
@@ -37,12 +36,10 @@ func (f packageFile) hasScript(name string) bool {
 	return command != "" && !strings.Contains(command, "no test specified")
 }
 
-var isJavaScriptTest = namedLikeTest(".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx")
-
 // isNodeTest also accepts a package.json that has tests or cannot be read.
 func isNodeTest(d directory, file string) bool {
 	if path.Base(file) != "package.json" {
-		return isJavaScriptTest(d, file)
+		return path.Ext(file) != ".json" && isNamedLikeTest(d, file)
 	}
 	manifest, err := readPackage(directory{d.tree, path.Join(d.path, path.Dir(file))})
 	return err != nil || manifest.hasScript("test")
@@ -62,7 +59,7 @@ func workspacePatterns(d directory) []string {
 	var list struct{ Packages []string }
 	manifest, _ := readPackage(d) // the commands report an error
 	if d.has("pnpm-workspace.yaml") {
-		_ = yaml.Unmarshal([]byte(d.read("pnpm-workspace.yaml")), &list) // pnpm reports an error
+		_, _ = yamlread.DecodeLenient([]byte(d.read("pnpm-workspace.yaml")), &list) // pnpm reports an error
 	} else if json.Unmarshal(manifest.Workspaces, &list.Packages) != nil {
 		_ = json.Unmarshal(manifest.Workspaces, &list) // most packages have neither form
 	}
