@@ -93,7 +93,7 @@ func (pl *Planner) completedStatus(runStatus crds.TaskRunStatus, condition crds.
 // see that pod.
 func (pl *Planner) CompleteAttempt(runStatus crds.TaskRunStatus, condition crds.Condition, stop Action) Plan {
 	policy := retryPolicyOf(&pl.Observation)
-	retried := condition.Status == corev1.ConditionFalse && pl.Run.IsRetriable()
+	retried := condition.Status == corev1.ConditionFalse && pl.mayRetry()
 	if retried {
 		if why := policy.rejection(runStatus, pl.CauseOf(condition)); why != "" {
 			retried = false
