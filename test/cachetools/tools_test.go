@@ -74,9 +74,13 @@ func tools() map[string]tool {
 			{name: "new_version", hiddenBy: pip},
 			{name: "replaced_release", failure: "got 2|DO NOT MATCH THE HASHES"},
 		}},
-		"pnpm":   {"", []edit{{name: "new_version"}, {name: "replaced_release"}, {name: "edited_package"}}},
-		"yarn":   {"", []edit{{name: "new_version"}, {name: "replaced_release", hidden: true}, {name: "classic_new_version"}, {name: "classic_replaced_release"}}},
-		"uv":     {"", []edit{{name: "new_version", hiddenBy: "uv=/root/.cache/uv"}, {name: "replaced_release", failure: "got 2|Hash mismatch"}, {name: "edited_package"}}},
+		"pnpm": {"", []edit{{name: "new_version"}, {name: "replaced_release"}, {name: "edited_package"}}},
+		"yarn": {"", []edit{
+			{name: "new_version"}, {name: "replaced_release", hidden: true}, {name: "classic_new_version"}, {name: "classic_replaced_release"},
+		}},
+		"uv": {"", []edit{
+			{name: "new_version", hiddenBy: "uv=/root/.cache/uv"}, {name: "replaced_release", failure: "got 2|Hash mismatch"}, {name: "edited_package"},
+		}},
 		"poetry": {"", []edit{{name: "new_version", hiddenBy: "poetry=/root/.cache/pypoetry"}, {name: "replaced_release"}}},
 		"cargo": {cargo, []edit{
 			{name: "old_sources", hiddenBy: cargo + ", target=/src/target"},

@@ -153,8 +153,8 @@ func BenchmarkFirstLogLine(b *testing.B) {
 	}
 }
 
-// BenchmarkWorkingTree alternates a plain "millrace run" of the starter with the program that BASELINE names and its starter, in a repository of 20,000 files of
-// 1 KB. It reports the seconds until the test's step starts, in a first run and after a one-file edit.
+// BenchmarkWorkingTree alternates a plain "millrace run" of the starter with the program that BASELINE names and its starter,
+// in a repository of 20,000 files of 1 KB. It reports the seconds until the test's step starts, in a first run and after a one-file edit.
 func BenchmarkWorkingTree(b *testing.B) {
 	const ns, rounds = "bench-working-tree", 3
 	dir, programs := b.TempDir(), map[string]string{"ours": program(b), "baseline": os.Getenv("BASELINE")}

@@ -70,7 +70,8 @@ func Tools() []Tool {
 			sweep: remove("cache/vcs"), // these clones keep a tag that has moved
 		}}},
 		{Name: "gradle", Caches: []Cache{{
-			Name: "gradle", checked: true, usual: ".gradle/caches/modules-2", point: pointGradle, variables: []string{"GRADLE_USER_HOME"}, below: "caches/modules-2",
+			Name: "gradle", checked: true, usual: ".gradle/caches/modules-2", point: pointGradle,
+			variables: []string{"GRADLE_USER_HOME"}, below: "caches/modules-2",
 			sweep: sweepGradle, recognize: has("files-2.1"),
 		}}},
 		{Name: "maven", configure: configureMaven, Caches: []Cache{{
@@ -85,8 +86,9 @@ func Tools() []Tool {
 			sweep: remove("wheels", "selfcheck"), // pip keeps the wheel of a source archive whose content has changed
 		}}},
 		{Name: "pnpm", Caches: []Cache{{
-			Name: "pnpm", checked: true, usual: ".local/share/pnpm/store", point: pointPnpm, variables: []string{"pnpm_config_store_dir", "npm_config_store_dir"},
-			sweep: keepOnly("v*/files", "v*/index*"),
+			Name: "pnpm", checked: true, usual: ".local/share/pnpm/store", point: pointPnpm,
+			variables: []string{"pnpm_config_store_dir", "npm_config_store_dir"},
+			sweep:     keepOnly("v*/files", "v*/index*"),
 		}}},
 		{Name: "poetry", Caches: []Cache{{
 			Name: "poetry", checked: true, usual: ".cache/pypoetry", point: variable("POETRY_CACHE_DIR"), variables: []string{"POETRY_CACHE_DIR"},

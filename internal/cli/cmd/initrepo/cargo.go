@@ -19,7 +19,7 @@ type cargoManifest struct {
 	Workspace *struct{ Members, Exclude []string }
 }
 
-// cargoCovers does not look for member in the list of members, because Cargo adds the dependencies that have a path, and rejects any other crate.
+// cargoCovers accepts the listed members, and the crates that Cargo adds because another one depends on their path.
 func cargoCovers(workspace, member directory) bool {
 	var outer, inner cargoManifest
 	if workspace.decode("Cargo.toml", &outer) != nil || member.decode("Cargo.toml", &inner) != nil { // cargo test reports the error
@@ -29,7 +29,27 @@ func cargoCovers(workspace, member directory) bool {
 		return false
 	}
 	dir := workspace.relative(member.path)
-	return !slices.ContainsFunc(outer.Workspace.Exclude, func(excluded string) bool { return strings.HasPrefix(dir+"/", path.Clean(excluded)+"/") })
+	if slices.ContainsFunc(outer.Workspace.Exclude, func(excluded string) bool { return strings.HasPrefix(dir+"/", path.Clean(excluded)+"/") }) {
+		return false
+	}
+	return matchesGlobs(outer.Workspace.Members, dir) || isPathDependency(workspace, outer.Workspace.Members, member)
+}
+
+// isPathDependency reports whether the workspace's root or one of the members that it lists depends on a crate.
+func isPathDependency(workspace directory, members []string, crate directory) bool {
+	dependency := regexp.MustCompile(`\bpath\s*=\s*["']([^"']*)`)
+	for dir := range workspace.tree.names {
+		user := directory{workspace.tree, dir}
+		if !user.has("Cargo.toml") || user != workspace && !matchesGlobs(members, workspace.relative(dir)) {
+			continue
+		}
+		for _, match := range dependency.FindAllStringSubmatch(user.read("Cargo.toml"), -1) {
+			if path.Join(dir, match[1]) == crate.path {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // rustTag returns the version in the toolchain file. If that names a channel, the image's rustup installs it.

@@ -129,7 +129,7 @@ func (s survey) choose(root directory, language string) (tasks []task, notes []s
 	if tasks = tasksFor(chosen); len(tasks) == 0 {
 		tasks = []task{scriptTask()}
 		if !root.has("test.sh") {
-			notes = append(notes, `Write your test commands in test.sh, and give the step "test" an image that has your tools.`)
+			notes = append(notes, `Write your test commands in test.sh, in the repository's root, and give the step "test" an image that has your tools.`)
 		}
 	} else if root.has("test.sh") {
 		notes = append(notes, "No task runs test.sh. To run only that script, delete the file, and type: millrace init script")

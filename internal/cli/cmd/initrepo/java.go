@@ -35,10 +35,11 @@ func mavenCovers(workspace, member directory) bool {
 	return false
 }
 
-// gradleCovers accepts every build file below a settings file, which is a program that can include any of them.
+// gradleCovers accepts a directory that the settings name. If they include it in another way, its tests run twice.
 // A directory with settings of its own is another build, whose tests do not run even if the workspace includes it.
 func gradleCovers(workspace, member directory) bool {
-	return workspace.has(gradleSettings) && !member.has(gradleSettings) && path.Base(member.path) != "buildSrc"
+	name := regexp.QuoteMeta(strings.ToValidUTF8(path.Base(member.path), "?"))
+	return !member.has(gradleSettings) && workspace.find(`(?m)^\s*(?:[^/\s].*)?["':/](`+name+`)["']`, gradleSettings) != ""
 }
 
 // pinnedJava returns the major version in a version manager's files, or 0.

@@ -93,7 +93,7 @@ func nodeTag(p *project) string {
 	return strconv.Itoa(newest)
 }
 
-// nodeScript runs the script "test" of the project, and those of its members with the command each. Either may be all that there is.
+// nodeScript runs the script "test" of the project, and those of its members with the command each, which is a format for the name of a script.
 func nodeScript(p *project, each string, install ...string) (script, error) {
 	manifest, err := readPackage(p.directory)
 	if err != nil {
@@ -107,7 +107,7 @@ func nodeScript(p *project, each string, install ...string) (script, error) {
 		return script{}, fmt.Errorf(`there are tests, but no script "test", for %s`, collect.List(unscripted))
 	}
 	if len(workspacePatterns(p.directory)) > 0 {
-		tests = append(tests, each)
+		tests = append(tests, fmt.Sprintf(each, "test"))
 	}
 	if len(tests) == 0 {
 		return script{}, errors.New(`package.json has no script "test"`)
@@ -115,7 +115,7 @@ func nodeScript(p *project, each string, install ...string) (script, error) {
 	if manifest.hasScript("build") {
 		install = append(install, p.tool.name+" run build")
 	}
-	s := script{setup: install, test: tests[0], ran: nodeTestRan}
+	s := script{setup: append(install, p.prepareMembers(each, manifest, unscripted)...), test: tests[0], ran: nodeTestRan}
 	if len(tests) > 1 {
 		s.test = "(" + strings.Join(tests, " && ") + ")"
 	}
@@ -125,13 +125,33 @@ func nodeScript(p *project, each string, install ...string) (script, error) {
 	return s, nil
 }
 
+// prepareMembers builds the members unless the project has its own script for that. It also keeps the script that npm init writes from
+// failing in a member without tests.
+func (p *project) prepareMembers(each string, manifest packageFile, unscripted []string) (commands []string) {
+	isBuilt := manifest.hasScript("build")
+	for _, member := range p.members {
+		own, _ := readPackage(member) // the package manager reports an error
+		file := path.Join(member.path, "package.json")
+		if own.Scripts["test"] != nil && !own.hasScript("test") && !slices.Contains(unscripted, file) {
+			commands = append(commands, "sed -i '/no test specified/s/exit 1/exit 0/' "+quote("./"+p.relative(file)))
+		}
+		if !isBuilt && own.hasScript("build") {
+			commands, isBuilt = append(commands, fmt.Sprintf(each, "build")), true
+		}
+	}
+	return commands
+}
+
+var nodeTestDirectory = regexp.MustCompile(`(^|/)(tests?|__tests__|spec)(/|\.\w+$)`)
+
 // packagesWithoutScript returns each package.json in the project that has test files, but no script "test".
 func (p *project) packagesWithoutScript() (files []string) {
 	for _, file := range p.tests {
 		parents := directory{p.tree, path.Dir(path.Join(p.path, file))}.andParents()
 		i := slices.IndexFunc(parents, func(d directory) bool { return d == p.directory || slices.Contains(p.members, d) })
 		name := path.Join(parents[i].path, "package.json")
-		if !slices.Contains(files, name) && !slices.Contains(p.tests, p.relative(name)) && (len(p.members) == 0 || testFile.MatchString(file)) {
+		isTest := len(p.members) == 0 || testFile.MatchString(file) || nodeTestDirectory.MatchString(file)
+		if !slices.Contains(files, name) && !slices.Contains(p.tests, p.relative(name)) && isTest {
 			files = append(files, name)
 		}
 	}
@@ -143,7 +163,7 @@ func npmCommands(p *project) (script, error) {
 	if p.has("package-lock.json", "npm-shrinkwrap.json") {
 		install = "npm ci"
 	}
-	return nodeScript(p, "npm test --workspaces --if-present", install)
+	return nodeScript(p, "npm run %s --workspaces --if-present", install)
 }
 
 // managerVersion returns the version in the field packageManager, or "".
@@ -162,7 +182,7 @@ func pnpmCommands(p *project) (script, error) {
 	if p.has("pnpm-lock.yaml") {
 		install += " --frozen-lockfile"
 	}
-	return nodeScript(p, "pnpm --recursive --if-present run test", installManager("pnpm@"+cmp.Or(managerVersion(p), writerOfLock, "latest")), install)
+	return nodeScript(p, "pnpm --recursive --if-present run %s", installManager("pnpm@"+cmp.Or(managerVersion(p), writerOfLock, "latest")), install)
 }
 
 func yarnCommands(p *project) (script, error) {
@@ -179,13 +199,13 @@ func yarnCommands(p *project) (script, error) {
 	}
 	switch major, _, _ := strings.Cut(version, "."); major {
 	case "1": // its own command "workspaces run" fails if a member lacks the script
-		return nodeScript(p, "npm test --workspaces --if-present", installManager("yarn@"+version), "yarn install --frozen-lockfile")
+		return nodeScript(p, "npm run %s --workspaces --if-present", installManager("yarn@"+version), "yarn install --frozen-lockfile")
 	case "2", "3": // their command "workspaces foreach" is a plugin
 		const each = `yarn workspaces list --json | grep -o '"location":"[^.][^"]*' | cut -d'"' -f4 | while read -r dir; do ` +
-			`if grep -q '"test" *:' "$dir/package.json"; then (cd "$dir" && yarn test </dev/null) || exit; fi; done`
+			`if grep -q '"%[1]s" *:' "$dir/package.json"; then (cd "$dir" && yarn run %[1]s </dev/null) || exit; fi; done`
 		return nodeScript(p, each, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
 	default:
-		const each = "yarn workspaces foreach --all --exclude . run test"
+		const each = "yarn workspaces foreach --all --topological-dev --exclude . run %s"
 		return nodeScript(p, each, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
 	}
 }

@@ -182,6 +182,7 @@ func (p *project) task() task {
 func scriptTask() task {
 	return task{name: "test", image: gitImage, summary: "runs test.sh, in the image " + gitImage, commands: []string{
 		`[ -s test.sh ] || { echo 'Write your test commands in test.sh.'; exit 1; }`,
+		`sed -i 's/\r$//' test.sh # line ends from Windows`,
 		`if [ "$(head -c 2 test.sh)" = '#!' ]; then chmod +x test.sh; ./test.sh; else bash -e test.sh; fi`,
 	}}
 }

@@ -86,7 +86,9 @@ func nodeWorkspace(rootFields string) sample {
 	return sample{
 		files: files{
 			"package.json":  `{"name": "root", "private": true, "workspaces": ["p/*"], ` + rootFields + `"scripts": {"test": "node --test 'own/*.js'"}}`,
-			"own/a.test.js": nodeTest, "p/a/package.json": member("a"), "p/a/a.test.js": nodeTest, "p/docs/package.json": `{"name": "docs", "version": "1.0.0"}`,
+			"own/a.test.js": nodeTest, "p/a/package.json": member("a"), "p/a/a.test.js": "require('fs').statSync('../new/built');" + nodeTest,
+			"p/docs/package.json": `{"name": "docs", "version": "1.0.0"}`,
+			"p/new/package.json":  `{"name": "new", "version": "1.0.0", "scripts": {"build": "touch built", "test": "echo no test specified && exit 1"}}`,
 		},
 		added: files{"p/b/package.json": member("b"), "p/b/b.test.js": nodeTest},
 	}
@@ -102,7 +104,10 @@ func TestNpmTaskFailsIfAnyMemberIsBroken(t *testing.T) {
 
 func TestScriptTaskFollowsTheFirstLine(t *testing.T) {
 	t.Parallel()
-	for _, script := range []string{"#!/usr/bin/awk -f\nBEGIN { exit GOOD - 1 }", "#!/bin/bash\nif [[ GOOD != 1 ]]; then exit 1; fi", "test GOOD = 1\necho done"} {
+	for _, script := range []string{
+		"#!/usr/bin/awk -f\nBEGIN { exit GOOD - 1 }", "#!/bin/bash\nif [[ GOOD != 1 ]]; then exit 1; fi", "test GOOD = 1\necho done",
+		"#!/bin/sh\r\ntest GOOD = 1\r\n",
+	} {
 		sample{files: files{"test.sh": script}}.check(t)
 	}
 }

@@ -35,9 +35,11 @@ type survey struct {
 
 var (
 	// foreignDirectory matches the usual directories of test data and of copied code.
-	foreignDirectory = regexp.MustCompile(`^(.*?/)??(testdata|_*(test[-_]?)?fixtures_*|node_modules|site-packages|vendor|third[-_]party|src/test|src/it|src/main)/`)
+	foreignDirectory = regexp.MustCompile(`^(.*?/)??(testdata|_*(test[-_]?)?fixtures_*|` +
+		`node_modules|site-packages|vendor|third[-_]party|src/test|src/it|src/main)/`)
 	// testFile matches the names that test runners look for.
-	testFile = regexp.MustCompile(`(^|/)(test_[^/]*\.py|[^/]*(_test\.(go|py|rb|exs)|_spec\.rb|\.(test|spec)\.[cm]?[jt]sx?|Tests?\.(java|kt|cs|php)|\.bats))$`)
+	testFile = regexp.MustCompile(`(^|/)(test_[^/]*\.(py|c|cc|cpp|sh)|[^/]*(_test\.(go|py|rb|exs|c|cc|cpp|sh)|_spec\.rb|` +
+		`\.(test|spec)\.[cm]?[jt]sx?|Tests?\.(java|kt|cs|php)|\.bats))$`)
 )
 
 func (t *tree) survey() (s survey) {

@@ -62,18 +62,19 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 		},
 		"a second language":      {files{"go.mod": "", "a_test.go": goTestFile, "web/package.json": nodeTestScript}, "go npm-web", nil},
 		"a test in no project":   {files{"go.mod": "", "a_test.go": goTestFile, "ci/test_a.py": ""}, "test", []string{"in no project: ci/test_a.py"}},
-		"an unknown tool":        {files{"package.json": nodeTestScript, "Gemfile": "", "spec/a_spec.rb": ""}, "npm ruby", []string{"FAILS", "Gemfile", "exit 1"}},
+		"an unknown tool":        {files{"package.json": nodeTestScript, "Gemfile": "", "spec/a_spec.rb": ""}, "npm ruby", []string{"FAILS", "Gemfile"}},
 		"an unknown lock file":   {files{"package.json": nodeTestScript, "bun.lock": ""}, "test", []string{"no commands for bun"}},
 		"tests without a script": {files{"package.json": "{}", "test/a.js": ""}, "test", []string{`no script "test", for package.json`, "exit 1"}},
 		"a broken manifest":      {files{"package.json": "{,"}, "test", []string{"package.json is not valid", "exit 1"}},
 		"npm workspaces": {
 			files{
-				"package.json": `{"workspaces": ["p/*", "!p/own"]}`, "package-lock.json": "", "p/a/package.json": nodeTestScript, "p/own/package.json": nodeTestScript,
+				"package.json": `{"workspaces": ["p/*", "!p/own"]}`, "package-lock.json": "", "p/a/package.json": nodeTestScript,
+				"p/own/package.json": nodeTestScript,
 			},
-			"npm npm-p-own", []string{"npm ci", "npm test --workspaces --if-present"},
+			"npm npm-p-own", []string{"npm ci", "npm run test --workspaces --if-present"},
 		},
 		"a member without a script": {
-			files{"package.json": `{"workspaces": {"packages": ["a", "b"]}}`, "a/package.json": nodeTestScript, "b/package.json": "{}", "b/b.test.js": ""},
+			files{"package.json": `{"workspaces": {"packages": ["a", "b"]}}`, "a/package.json": nodeTestScript, "b/package.json": "{}", "b/test/index.js": ""},
 			"test", []string{"for b/package.json", "exit 1"},
 		},
 		"a member that the root may test": {
@@ -90,10 +91,11 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 		},
 		"Cargo": {
 			files{
-				"Cargo.toml": "[workspace]\nexclude = ['x']", "Cargo.lock": "", "a/Cargo.toml": "", "a/src/lib.rs": rustTestFile,
+				"Cargo.toml": "[workspace]\nmembers = ['a']\nexclude = ['x']", "Cargo.lock": "", "a/Cargo.toml": "b = {path = '../b'}",
+				"b/Cargo.toml": "", "b/src/lib.rs": rustTestFile, "unlisted/Cargo.toml": "", "unlisted/src/lib.rs": rustTestFile,
 				"x/Cargo.toml": "", "x/src/lib.rs": rustTestFile, "fuzz/Cargo.toml": "[workspace]", "fuzz/main.rs": "",
 			},
-			"cargo cargo-x", []string{"cargo test --workspace --locked", "no tests: fuzz/Cargo.toml"},
+			"cargo cargo-unlisted cargo-x", []string{"cargo test --workspace --locked", "no tests: fuzz/Cargo.toml"},
 		},
 		"Maven": {
 			files{
@@ -106,14 +108,16 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 		},
 		"Gradle": {
 			files{
-				"settings.gradle.kts": "", "a/build.gradle.kts": "", "a/src/test/kotlin/A.kt": "",
+				"settings.gradle.kts": "include(\":a\")\n// include(\"b\")", "b/build.gradle": "", "b/src/test/java/B.java": "",
+				"a/build.gradle.kts": "", "a/src/test/kotlin/A.kt": "",
 				"logic/settings.gradle": "", "logic/src/test/java/A.java": "",
 			},
-			"gradle gradle-logic", []string{"gradle --no-daemon check"},
+			"gradle gradle-b gradle-logic", []string{"gradle --no-daemon check"},
 		},
 		"a Python library": {
 			files{
-				"pyproject.toml": "[build-system]\nrequires = []\n[project.optional-dependencies]\ntest = ['pytest']\ndocs = []", "tests/test_a.py": pythonTestFile,
+				"pyproject.toml":         "[build-system]\nrequires = []\n[project.optional-dependencies]\ntest = ['pytest']\ndocs = []",
+				"tests/test_a.py":        pythonTestFile,
 				"tests/requirements.txt": "", "docs/requirements.txt": "", "docs/latest.py": pythonTestFile,
 			},
 			"test", []string{"-e '.[test]'", "-r tests/requirements.txt", "no tests: docs/requirements.txt"},
@@ -125,8 +129,19 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 			},
 			"test", []string{"-r requirements/base.txt", "-r requirements/local.txt", "cd site\npython manage.py collectstatic", "python manage.py test"},
 		},
+		"tests that Django skips": {
+			files{"manage.py": "django", "a/__init__.py": "", "a/tests.py": " def test_a", "a/test_plain.py": pythonTestFile, "a/more/test_a.py": " def test_a"},
+			"test", []string{"as in a/more/test_a.py, a/test_plain.py\n"},
+		},
+		"tests that pytest would skip": {
+			files{"requirements.txt": "pytest", "pytest.ini": "testpaths = app", "app/tests.py": pythonTestFile, "x/test_a.py": pythonTestFile},
+			"test", []string{"python_files=test*.py", "leaves out x/test_a.py\n"},
+		},
 		"Python services": {
-			files{"pyproject.toml": "[tool.ruff]", "a/requirements.txt": "", "a/test_a.py": pythonTestFile, "b/poetry.lock": "", "b/pyproject.toml": "", "b/tests.py": pythonTestFile},
+			files{
+				"pyproject.toml": "[tool.ruff]", "a/requirements.txt": "", "a/test_a.py": pythonTestFile,
+				"b/poetry.lock": "", "b/pyproject.toml": "", "b/tests.py": pythonTestFile,
+			},
 			"pip-a poetry-b", []string{"poetry install --no-interaction --no-root"},
 		},
 		"a uv workspace": {

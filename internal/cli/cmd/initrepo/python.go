@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"millrace/internal/base/collect"
 )
 
 // oldestPython is the oldest minor version whose image is still updated.
@@ -140,40 +142,82 @@ func (f pyproject) extras() map[string][]string {
 	return f.Project.Extras
 }
 
+// pytestSettings lists the files that can configure pytest.
+var pytestSettings = []string{"pyproject.toml", "pytest.ini", "pytest.toml", "setup.cfg", "tox.ini"}
+
 // pythonScript runs pytest, or Django's runner in a Django project that does not use pytest. run starts a command in the environment.
 func pythonScript(p *project, run string, install ...string) script {
-	settings := p.read("pyproject.toml", "setup.cfg", "setup.py", "tox.ini", "*requirements*.txt", "requirements/*.txt")
+	settings := p.read(append([]string{"setup.py", "*requirements*.txt", "requirements/*.txt"}, pytestSettings...)...)
 	usesPytest := strings.Contains(settings, "pytest") || p.has("pytest.ini", "pytest.toml", "conftest.py")
 	if manage := djangoManager(p); manage != "" && !usesPytest {
-		if dir := path.Dir(manage); dir != "." { // Django looks for tests below the current directory
-			install = append(install, "cd "+quote(dir))
-		}
-		if needsStaticFiles(p) {
-			install = append(install, run+"python manage.py collectstatic --noinput")
-		}
-		return script{setup: install, test: run + "python manage.py test", ran: `^Ran [1-9]`}
+		return djangoScript(p, path.Dir(manage), run, install)
 	}
-	test := run + "python -m pytest"
-	if !usesPytest { // unittest also runs files such as tests.py
-		test += " -o 'python_files=test*.py *_test.py'"
+	s := script{setup: install, test: run + "python -m pytest", ran: `[1-9][0-9]* passed`}
+	onlyForUnittest := regexp.MustCompile(`(^|/)test([^_/][^/]*)?\.py$`) // such as tests.py
+	if slices.ContainsFunc(p.tests, onlyForUnittest.MatchString) && !strings.Contains(settings, "python_files") {
+		s.test += " -o 'python_files=test*.py *_test.py'"
 	}
 	for _, nested := range p.nested {
 		if len(nested.tests) > 0 {
-			test += " --ignore " + quote(p.relative(nested.path))
+			s.test += " --ignore " + quote(p.relative(nested.path))
 		}
 	}
-	return script{setup: install, test: test}
+	testpaths := p.find(`(?m)^testpaths\s*=\s*(\[[^]]*|.*(?:\n[ \t]+.*)*)`, pytestSettings...)
+	if searched := regexp.MustCompile(`[\w./*-]+`).FindAllString(testpaths, -1); searched != nil {
+		searched = append(searched, collect.Map(searched, func(dir string) string { return dir + "/**" })...)
+		isSkipped := func(file string) bool { return testFile.MatchString(file) && !matchesGlobs(searched, file) }
+		s.note = p.noteOnSkipped("pytest's setting testpaths leaves out", isSkipped)
+	}
+	return s
 }
 
-// djangoManager returns the path of manage.py, or "". The file of a library's example site does not count.
+// djangoScript runs the tests in dir. Django finds only the classes of unittest, and only in packages.
+func djangoScript(p *project, dir, run string, install []string) script {
+	if dir != "." {
+		install = append(install, "cd "+quote(dir))
+	}
+	if needsStaticFiles(p) {
+		install = append(install, run+"python manage.py collectstatic --noinput")
+	}
+	plainFunction := regexp.MustCompile(`(?m)^(async )?def test`)
+	note := p.noteOnSkipped("Django does not find tests outside a package or a TestCase, as in", func(file string) bool {
+		parent := path.Dir(file)
+		for parent != dir && parent != "." && p.has(parent+"/__init__.py") {
+			parent = path.Dir(parent)
+		}
+		return parent != dir || plainFunction.MatchString(p.readFile(file))
+	})
+	return script{setup: install, test: run + "python manage.py test", ran: `^Ran [1-9]`, note: note}
+}
+
+// noteOnSkipped names the test files that the runner skips, or returns "".
+func (p *project) noteOnSkipped(reason string, isSkipped func(file string) bool) string {
+	var skipped []string
+	for _, file := range p.tests {
+		if isSkipped(file) {
+			skipped = append(skipped, path.Join(p.path, file))
+		}
+	}
+	if len(skipped) == 0 {
+		return ""
+	}
+	return "Some tests do not run: " + reason + " " + collect.List(skipped)
+}
+
+// djangoManager returns the path of manage.py, or "". A site with fewer than half of the tests, such as a library's example, does not count.
 func djangoManager(p *project) string {
 	for _, file := range p.tree.files {
 		name := p.relative(file)
-		dir := path.Dir(name)
 		if path.Base(name) != "manage.py" || strings.HasPrefix(name, "../") || !strings.Contains(p.readFile(name), "django") {
 			continue
 		}
-		if dir == "." || !slices.ContainsFunc(p.tests, func(test string) bool { return !strings.HasPrefix(test, dir+"/") }) {
+		below := 0
+		for _, test := range p.tests {
+			if strings.HasPrefix(test, strings.TrimSuffix(name, "manage.py")) {
+				below++
+			}
+		}
+		if 2*below >= len(p.tests) {
 			return name
 		}
 	}

@@ -17,7 +17,8 @@ import (
 
 func TestEachToolFailsIfAnyTestIsBroken(t *testing.T) {
 	for name, check := range map[string]func(*testing.T){
-		"pnpm": checkPnpm, "yarn": checkYarn, "cargo": checkCargo, "maven": checkMaven, "gradle": checkGradle, "pip": checkPip, "uv": checkUV, "poetry": checkPoetry,
+		"pnpm": checkPnpm, "yarn": checkYarn, "cargo": checkCargo, "maven": checkMaven, "gradle": checkGradle,
+		"pip": checkPip, "uv": checkUV, "poetry": checkPoetry,
 	} {
 		t.Run(name, check)
 	}
@@ -76,7 +77,8 @@ func checkMaven(t *testing.T) {
 	}
 	module := `<properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target></properties>
 		<dependencies><dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.x</version></dependency></dependencies>
-		<build><plugins>` + plugin("resources", "3.3.0") + plugin("compiler", "3.10.1") + plugin("surefire", "2.22.3") + plugin("jar", "3.3.0") + "</plugins></build>"
+		<build><plugins>` + plugin("resources", "3.3.0") + plugin("compiler", "3.10.1") + plugin("surefire", "2.22.3") +
+		plugin("jar", "3.3.0") + "</plugins></build>"
 	sample{files: files{
 		"pom.xml": pom("app", "<packaging>pom</packaging><modules><module>a</module><module>b</module></modules>"), ".mvn/maven.config": "-ssettings.xml",
 		"settings.xml": "<settings><mirrors><mirror><id>debian</id><mirrorOf>*</mirrorOf><url>file:///usr/share/maven-repo</url></mirror></mirrors></settings>",
@@ -132,7 +134,8 @@ func checkPip(t *testing.T) {
 		"polls/tests.py": djangoTest, "manage.py": "import django.core.management as m\nm.execute_from_command_line()",
 	}}.check(t, append(env, "DJANGO_SETTINGS_MODULE=mysite.settings")...)
 	sample{files: files{
-		"pyproject.toml":      application + "optional-dependencies.test = ['sqlparse']\n[build-system]\nrequires = ['flit_core']\nbuild-backend = 'flit_core.buildapi'",
+		"pyproject.toml": application + "optional-dependencies.test = ['sqlparse']\n" +
+			"[build-system]\nrequires = ['flit_core']\nbuild-backend = 'flit_core.buildapi'",
 		"src/app/__init__.py": "", "tests.py": "import app, sqlparse\n" + pytestTest,
 	}}.check(t, env...)
 }

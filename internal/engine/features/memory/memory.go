@@ -48,7 +48,8 @@ func reportKills(pl *planner.Planner, out *planner.Outcome) {
 		steps = steps.WithProbableKill(container)
 	}
 	out.Status = steps.StoredIn(out.Status)
-	out.Condition = status.Failed(crds.TaskRunReason(out.Condition.Reason), out.Condition.Message+steps.ExplainKills(value, pl.Run.IsRetriable() && !pl.Run.IsCancelled()))
+	mayRetry := pl.Run.IsRetriable() && !pl.Run.IsCancelled()
+	out.Condition = status.Failed(crds.TaskRunReason(out.Condition.Reason), out.Condition.Message+steps.ExplainKills(value, mayRetry))
 }
 
 // raise raises the memory of the steps that were killed in the previous attempt. If the namespace can never admit
