@@ -48,7 +48,7 @@ func TestEachStarterPassesLintAndRunsWithoutARemote(t *testing.T) {
 
 func TestStarterWithOddDirectoriesPassesLint(t *testing.T) {
 	files := map[string]string{}
-	for _, dir := range []string{"a b", "a-b", "A_B", "$(params.x)", "{{ body }}", "it's\n: #", "日本", strings.Repeat("long/", 20) + "name"} {
+	for _, dir := range []string{"a b", "a-b", "A_B", "$(params.x)", "{{ body }}", "it's\n: #", "\u00e9", strings.Repeat("long/", 20) + "name"} {
 		files[dir+"/go.mod"], files[dir+"/a_test.go"] = "", "func TestA"
 	}
 	p := newTestProject(t, files)

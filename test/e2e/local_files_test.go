@@ -64,7 +64,8 @@ func (s space) laterRunsSendOnlyTheChange(cli string) {
 	dir, command := s.project(cli, runYAML("PipelineRun", "loop", `taskRunTemplate: {podTemplate: {securityContext: {runAsUser: 1234, fsGroup: 99}}},
 		workspaces: [{name: source, emptyDir: {}}], pipelineSpec: {workspaces: [{name: source}], tasks: [{name: t, taskSpec: {steps: [
 		{name: s, image: busybox, workingDir: $(workspaces.source.path), script: "mkdir -p deps; echo $(ls -A) $(cat a b deps/* .git/HEAD 2>/dev/null)
-			$(env | grep -o '.safe.directory=..'); cp a deps/a; touch -r b time; echo X >b; touch -r time b; mkdir -p ro/dir; chmod 500 ro; grep -qv fail a"}]}}]}`),
+			$(env | grep -o '.safe.directory=..'); cp a deps/a; touch -r b time; echo X >b; touch -r time b;
+			mkdir -p ro/dir; chmod 500 ro; grep -qv fail a"}]}}]}`),
 		"git init -qb main; echo b >b")
 	run := func(content string, code int) string {
 		if err := os.WriteFile(dir+"/src/a", []byte(content+"\n"), 0o644); err != nil {

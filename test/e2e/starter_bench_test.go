@@ -65,7 +65,9 @@ func BenchmarkStarter(b *testing.B) {
 
 func toolImage(b *testing.B, language string) v1.Image {
 	b.Helper()
-	root := func(program string) string { return filepath.Dir(filepath.Dir(benchShell(b, "", "realpath $(which "+program+")"))) }
+	root := func(program string) string {
+		return filepath.Dir(filepath.Dir(benchShell(b, "", "realpath $(which "+program+")")))
+	}
 	if language == "go" {
 		return testimage.WithDirectories(b, testimage.Debian(b, []string{"/usr/bin/git", "/bin/bash"}, nil), root("go")+"/bin", root("go"))
 	}

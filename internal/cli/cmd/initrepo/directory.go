@@ -12,6 +12,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/base/utf8text"
 	"millrace/internal/cli/worktree"
 )
@@ -60,11 +61,7 @@ func (d directory) has(patterns ...string) bool { return len(d.matching(patterns
 
 // read returns the text of the files that match. It skips a file that it cannot read, such as a broken link, as a build tool would.
 func (d directory) read(patterns ...string) string {
-	var texts []string
-	for _, name := range d.matching(patterns...) {
-		texts = append(texts, d.readFile(name))
-	}
-	return strings.Join(texts, "\n")
+	return strings.Join(collect.Map(d.matching(patterns...), d.readFile), "\n")
 }
 
 func (d directory) readFile(name string) string {

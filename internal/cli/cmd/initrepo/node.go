@@ -56,7 +56,9 @@ func usesPackageManager(name string, files ...string) func(directory) bool {
 }
 
 func workspacePatterns(d directory) []string {
-	var list struct{ Packages []string }
+	var list struct {
+		Packages []string `json:"packages"`
+	}
 	manifest, _ := readPackage(d) // the commands report an error
 	if d.has("pnpm-workspace.yaml") {
 		_, _ = yamlread.DecodeLenient([]byte(d.read("pnpm-workspace.yaml")), &list) // pnpm reports an error

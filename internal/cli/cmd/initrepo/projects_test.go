@@ -130,8 +130,8 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 			"test", []string{"-r requirements/base.txt", "-r requirements/local.txt", "cd site\npython manage.py collectstatic", "python manage.py test"},
 		},
 		"tests that Django skips": {
-			files{"manage.py": "django", "a/__init__.py": "", "a/tests.py": " def test_a", "a/test_plain.py": pythonTestFile, "a/more/test_a.py": " def test_a"},
-			"test", []string{"as in a/more/test_a.py, a/test_plain.py\n"},
+			files{"manage.py": "django", "a/__init__.py": "", "a/tests.py": " def test_a", "a/test_plain.py": pythonTestFile, "a/b/test_a.py": " def test_a"},
+			"test", []string{"as in a/b/test_a.py, a/test_plain.py\n"},
 		},
 		"tests that pytest would skip": {
 			files{"requirements.txt": "pytest", "pytest.ini": "testpaths = app", "app/tests.py": pythonTestFile, "x/test_a.py": pythonTestFile},

@@ -142,11 +142,9 @@ func (f pyproject) extras() map[string][]string {
 	return f.Project.Extras
 }
 
-// pytestSettings lists the files that can configure pytest.
-var pytestSettings = []string{"pyproject.toml", "pytest.ini", "pytest.toml", "setup.cfg", "tox.ini"}
-
 // pythonScript runs pytest, or Django's runner in a Django project that does not use pytest. run starts a command in the environment.
 func pythonScript(p *project, run string, install ...string) script {
+	pytestSettings := []string{"pyproject.toml", "pytest.ini", "pytest.toml", "setup.cfg", "tox.ini"}
 	settings := p.read(append([]string{"setup.py", "*requirements*.txt", "requirements/*.txt"}, pytestSettings...)...)
 	usesPytest := strings.Contains(settings, "pytest") || p.has("pytest.ini", "pytest.toml", "conftest.py")
 	if manage := djangoManager(p); manage != "" && !usesPytest {
@@ -310,10 +308,9 @@ func ownRequirements(p *project, file pyproject) string {
 	if file.Project == nil {
 		return ""
 	}
-	lists := `p.get("dependencies", [])`
-	for _, extra := range extras {
-		lists += `, *p["optional-dependencies"][` + strconv.Quote(extra) + `]`
-	}
+	lists := `p.get("dependencies", [])` + strings.Join(collect.Map(extras, func(extra string) string {
+		return `, *p["optional-dependencies"][` + strconv.Quote(extra) + `]`
+	}), "")
 	program := `import tomllib; p = tomllib.load(open("pyproject.toml", "rb"))["project"]; print("pip", *` + lists + `, sep="\n")`
 	return " -r <(python -c " + quote(program) + ")"
 }
