@@ -161,7 +161,13 @@ func TestSubmittedPodIsCreatedOnlyIfTheHistoryShowsNone(t *testing.T) {
 	s := newSpace(t)
 	var pods metav1.List
 	noError(t, json.Unmarshal([]byte(s.must("get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods")), &pods))
-	for name, c := range map[string]struct{ since, want string }{"recent": {pods.ResourceVersion, "Succeeded"}, "forgotten": {"1", "PodDeleted"}} {
+	cases := map[string]struct{ since, want string }{"recent": {pods.ResourceVersion, "Succeeded"}, "restored": {"999999999", "PodDeleted"}}
+	// A young cluster may still have its whole history.
+	if strings.Contains(s.must("get", "--raw", "/api/v1/namespaces/"+s.ns+"/pods?watch=true&resourceVersion=1&timeoutSeconds=1"), `"code":410`) {
+		cases["forgotten"] = struct{ since, want string }{"1", "PodDeleted"}
+	}
+	t.Log(cases)
+	for name, c := range cases {
 		s.create(`
 apiVersion: tekton.dev/v1
 kind: TaskRun

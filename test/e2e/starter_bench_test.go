@@ -95,7 +95,7 @@ func (s *starterSide) initialize(b *testing.B, language, program string) {
 	b.Helper()
 	yaml := benchShell(b, "", "cd "+s.git.Dir+"; "+program+" init 2>/dev/null; cat .tekton/ci.yaml; rm -r .tekton")
 	s.yaml = strings.NewReplacer(
-		"{{ repo_url }}", s.url, "{{ git_auth_secret }}", "git-auth", "{{ target_branch }}", "main",
+		"{{ repo_url }}", s.url, "{{ source_url }}", s.url, "{{ source_branch }}", "main", "{{ git_auth_secret }}", "git-auth", "{{ target_branch }}", "main",
 		"env: [{name: HOME", "env: [{name: GOPROXY, value: 'http://"+s.mirror+"'}, {name: HOME",
 	).Replace(regexp.MustCompile(`docker.io/library/(golang|node):[\w.]+`).ReplaceAllString(yaml, "localhost/"+language+":tools"))
 }

@@ -145,7 +145,7 @@ func (s space) runStarter(shell pageShell) (image string) {
 	shell.run(`git init --quiet; mkdir cases; echo uploaded >cases/a; ln -s a cases/b
 echo 'echo "saw $(cat cases/a cases/b | xargs)"; echo written >cases/a; echo "in group $(id -g) saw $(cat cases/b)"' >test.sh
 millrace init
-sed -i '/- name: test$/{n;s/buildpack-deps:scm/busybox/}' .tekton/ci.yaml`)
+sed -i '/- name: test$/{n;s/buildpack-deps:scm/busybox/}; s/65534/65532/g' .tekton/ci.yaml # a user without a name, as a policy assigns`)
 	s.expectParts(shell.run("millrace run --plain"), "[test : test] saw uploaded uploaded\n", "[test : test] in group 0 saw written\n")
 	_, digest, _ := strings.Cut(s.field("taskruns", `{.items[?(@.metadata.labels.tekton\.dev/pipelineTask=="test")].status.steps[1].imageID}`), "@")
 	return "busybox@" + digest
