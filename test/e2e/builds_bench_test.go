@@ -108,7 +108,9 @@ func newBuildCluster(b *testing.B, kubeconfig, dir string, claims map[string]str
 	b.Cleanup(func() { benchShell(b, "", "k delete namespace bench-builds") })
 	benchShell(b, "", "k create secret docker-registry login --docker-username=ci --docker-password="+password+" --docker-server="+c.host+`
 k wait --for=create serviceaccount/default; k patch serviceaccount default -p '{"secrets": [{"name": "login"}]}'`)
-	c.claim(b, claims)
+	if len(claims) > 0 {
+		c.claim(b, claims)
+	}
 	return c
 }
 

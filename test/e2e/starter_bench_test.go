@@ -20,7 +20,8 @@ import (
 	"millrace/test/util/testimage"
 )
 
-// A starterSide runs one program's starter on one cluster, as Pipelines-as-Code would for a push.
+// A starterSide runs one program's starter on one cluster, with the values of a push. It leaves out the annotations of Pipelines-as-Code,
+// with which only that program can start a run that saves caches.
 type starterSide struct {
 	buildCluster
 
@@ -85,7 +86,7 @@ func newStarterSide(b *testing.B, language, kubeconfig string) *starterSide {
 	s.url = "http://" + serveOnNode(b, s.git) + "/repo"
 	testimage.LoadGit(b)
 	testimage.Load(b, toolImage(b, language), "localhost/"+language+":tools")
-	benchShell(b, "", fmt.Sprintf(`cp -a %s/repo/. %s; cd %[2]s; grep -rl MIRROR . | xargs sed -i s/MIRROR/%s/g
+	benchShell(b, "", fmt.Sprintf(`cp -a %s/repo/. %s; cd %[2]s; find . -maxdepth 1 -type f -exec sed -i s/MIRROR/%s/g {} +
 		k create secret generic git-auth --from-literal=.gitconfig= --from-literal=.git-credentials=https://git:made-up-token@git.example.com
 		k annotate serviceaccount default millrace.dev/cache-repository=%s/caches`, dir, s.git.Dir, s.mirror, s.host))
 	return s
@@ -93,7 +94,7 @@ func newStarterSide(b *testing.B, language, kubeconfig string) *starterSide {
 
 func (s *starterSide) initialize(b *testing.B, language, program string) {
 	b.Helper()
-	yaml := benchShell(b, "", "cd "+s.git.Dir+"; "+program+" init 2>/dev/null; cat .tekton/ci.yaml; rm -r .tekton")
+	yaml := benchShell(b, "", "cd "+s.git.Dir+"; "+program+" init 2>/dev/null; grep -v pipelinesascode.tekton.dev/ .tekton/ci.yaml; rm -r .tekton")
 	s.yaml = strings.NewReplacer(
 		"{{ repo_url }}", s.url, "{{ source_url }}", s.url, "{{ source_branch }}", "main", "{{ git_auth_secret }}", "git-auth", "{{ target_branch }}", "main",
 		"env: [{name: HOME", "env: [{name: GOPROXY, value: 'http://"+s.mirror+"'}, {name: HOME",
@@ -117,5 +118,8 @@ k wait pipelinerun/ci --for=condition=Succeeded=%t --timeout=0 >/dev/null || { k
 k get taskruns -o jsonpath='{.items[*].status.annotations.millrace\.dev/cache-reports} {.items[*].status.steps[*].terminated.finishedAt}'
 k delete pipelinerun ci --cascade=foreground >/dev/null; sync`, passes))
 	fmt.Printf("%.8s %t %s %.1f s %s\n", branch, passes, start.UTC().Format(time.TimeOnly), seconds, reports)
+	if strings.Contains(reports, `"warning"`) {
+		b.Fatal("a cache was not restored or saved")
+	}
 	return seconds
 }

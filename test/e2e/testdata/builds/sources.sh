@@ -25,7 +25,7 @@ case $1 in
     done
     ;;
   starter-npm) # a starter's last test fails unless zz/edit.txt starts with "true"
-    "$root/test/e2e/testdata/builds/sources.sh" npm "$2"
+    (cd "$root" && test/e2e/testdata/builds/sources.sh npm "$2")
     npm pkg set 'scripts.test=esbuild --bundle --outfile=app.cjs main.ts && node --test'
     printf '%s\n' registry=http://MIRROR audit=false update-notifier=false >.npmrc
     echo "require('node:test')('app', () => { require('./app.cjs'); require('node:assert').match(require('fs').readFileSync('zz/edit.txt', 'utf8'), /^true/) })" >app.test.js
