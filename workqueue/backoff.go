@@ -7,52 +7,53 @@ import (
 
 // AddRateLimited counts a failure of key and enqueues it after the limiter's delay. Workers call it
 // before Done. If the key is reconciled before the backoff ends, the cause c is dropped.
-func (q *Queue[K]) AddRateLimited(key K, c Cause) { q.addWithBackoff(key, 0, math.MaxInt64, false, &c) }
+func (q *Queue[K]) AddRateLimited(key K, c Cause) { q.addWithBackoff(key, 0, math.MaxInt64, false, c) }
 
 // AddRateLimitedWithin is like AddRateLimited but clamps the delay to [atLeast, atMost]. If
 // the two conflict, atLeast wins. The failure count stops growing once the delay reaches
 // atMost, so a long outage does not inflate the backoff for a later, unrelated failure.
 func (q *Queue[K]) AddRateLimitedWithin(key K, atLeast, atMost time.Duration, c Cause) {
-	q.addWithBackoff(key, atLeast, atMost, false, &c)
+	q.addWithBackoff(key, atLeast, atMost, false, c)
 }
 
-func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, allowEarlyRetry bool, c *Cause) {
-	hash := q.entries.hash(key)
+func (q *Queue[K]) addWithBackoff(key K, atLeast, atMost time.Duration, allowEarlyRetry bool, c Cause) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.shuttingDown {
 		return
 	}
 	q.stats.Retries++
-	e := q.getOrCreateEntryLocked(key, hash)
-	delay := q.cfg.Limiter(int(e.failures), atMost)
+	e := q.entryLocked(key)
+	delay := q.cfg.Limiter(e.failures, atMost)
 	if delay < atMost || e.failures == 0 {
-		q.setFailuresLocked(e, min(e.failures, math.MaxInt32-1)+1)
+		e.failures = min(e.failures, math.MaxInt32-1) + 1
 	}
 	delay = max(min(delay, atMost), atLeast, 0)
-	now := q.clock.nowLocked()
-	var activeFlags scheduleFlags
-	if e.activeReconcile != nil {
-		activeFlags = e.activeReconcile.flags
+	var failed schedule
+	if e.isProcessing() {
+		failed = e.activeReconcile.schedule
 	}
-	request := schedule{state: BackingOff, dueAt: addSaturating(now, delay), flags: activeFlags & priorityFlags}
-	if allowEarlyRetry && activeFlags&flagBackoffShortened == 0 {
-		request.retryAfter = encodeRetryAfter(now, atLeast)
+	now := time.Now()
+	request := schedule{state: BackingOff, dueAt: now.Add(delay), priority: failed.priority}
+	if allowEarlyRetry && !failed.shortened {
+		request.retryAfter = now.Add(max(atLeast, 0))
 	}
 	q.enqueueLocked(e, request, c, now)
 	if onRetry := q.cfg.Trace.OnRetry; onRetry != nil {
-		onRetry(key, int(e.failures), delay)
+		onRetry(key, e.failures, delay)
 	}
 }
 
 // Forget resets the failure count of key. It does not shorten a backoff in progress.
 func (q *Queue[K]) Forget(key K) {
-	hash := q.entries.hash(key)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if e := q.entries.find(key, hash); e != nil {
-		q.setFailuresLocked(e, 0)
-		q.trimIdleLocked()
+	if e := q.entries[key]; e != nil {
+		e.failures = 0
+		if e.state() == Idle {
+			e.removeFrom(&q.remembered)
+			q.deleteEntryLocked(e)
+		}
 	}
 }
 
@@ -60,41 +61,27 @@ func (q *Queue[K]) Forget(key K) {
 // is recreated with a new UID. That Add is not delayed, even if a reconcile of the old object is
 // still in flight and fails. A ready or dirty key stays queued.
 func (q *Queue[K]) Reset(key K) {
-	hash := q.entries.hash(key)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	e := q.entries.find(key, hash)
+	e := q.entries[key]
 	if e == nil {
 		return
 	}
-	q.setFailuresLocked(e, 0)
+	e.failures = 0
 	if e.schedule.state != Ready {
 		q.cancelDelayLocked(e)
 	}
 	if e.activeReconcile != nil {
 		e.activeReconcile.keyWasReset = true
 	}
-	q.trimIdleLocked()
 }
 
 // NumRequeues returns the failure count of key since the last Forget or Reset.
 func (q *Queue[K]) NumRequeues(key K) int {
-	hash := q.entries.hash(key)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if e := q.entries.find(key, hash); e != nil {
-		return int(e.failures)
+	if e := q.entries[key]; e != nil {
+		return e.failures
 	}
 	return 0
-}
-
-// setFailuresLocked sets the failure count and moves an idle entry to the matching idle list.
-func (q *Queue[K]) setFailuresLocked(e *keyEntry[K], failures int32) {
-	if e.failures == failures || e.state() != Idle {
-		e.failures = failures
-		return
-	}
-	q.idle.remove(e)
-	e.failures = failures
-	q.idle.push(e)
 }

@@ -13,34 +13,33 @@ func (q *Queue[K]) AddAfter(key K, d time.Duration, c Cause) {
 	if d <= 0 {
 		state = Ready
 	}
-	q.addDelayed(key, state, d, &c)
+	q.addDelayed(key, state, d, c)
 }
 
 // HoldBack throttles a key that is reconciled too often. The key backs off for d, but its failure
 // count does not grow. Only AddUrgent ends this backoff early.
-func (q *Queue[K]) HoldBack(key K, d time.Duration, c Cause) { q.addDelayed(key, BackingOff, d, &c) }
+func (q *Queue[K]) HoldBack(key K, d time.Duration, c Cause) { q.addDelayed(key, BackingOff, d, c) }
 
-func (q *Queue[K]) addDelayed(key K, state State, d time.Duration, c *Cause) {
-	hash := q.entries.hash(key)
+func (q *Queue[K]) addDelayed(key K, state State, d time.Duration, c Cause) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.shuttingDown {
 		return
 	}
 	q.stats.Delays++
-	now := q.clock.nowLocked()
-	q.enqueueLocked(q.getOrCreateEntryLocked(key, hash), schedule{state: state, dueAt: addSaturating(now, max(d, 0))}, c, now)
+	now := time.Now()
+	q.enqueueLocked(q.entryLocked(key), schedule{state: state, dueAt: now.Add(max(d, 0))}, c, now)
 }
 
-func (q *Queue[K]) pushDelayedLocked(e *keyEntry[K], now int64) {
+func (q *Queue[K]) pushDelayedLocked(e *keyEntry[K]) {
 	q.delayed.push(e)
 	if e.schedule.state == BackingOff {
 		q.stats.BackingOff++
 	}
-	if e.schedule.retryAfter > 0 {
-		q.earlyRetries.candidates.push(e)
+	if !e.schedule.retryAfter.IsZero() {
+		e.element = q.earlyRetries.candidates.PushBack(e)
 	}
-	q.delayed.timer.fireNoLaterThan(now, q.delayed.first().schedule.dueAt, q.onTimer)
+	q.delayed.timer.fireNoLaterThan(q.delayed.first().schedule.dueAt, q.onTimer)
 }
 
 func (q *Queue[K]) removeDelayedLocked(e *keyEntry[K]) {
@@ -48,27 +47,25 @@ func (q *Queue[K]) removeDelayedLocked(e *keyEntry[K]) {
 	if e.schedule.state == BackingOff {
 		q.stats.BackingOff--
 	}
-	if e.schedule.retryAfter > 0 {
-		q.earlyRetries.candidates.remove(e)
-	}
+	e.removeFrom(&q.earlyRetries.candidates)
 }
 
 // expireOrCancelDelayLocked is called by Done if the key was delayed during its reconcile. A
 // shutdown cancels that delay. If the delay has already passed, the key becomes ready.
 func (q *Queue[K]) expireOrCancelDelayLocked(e *keyEntry[K]) {
-	switch now := q.clock.nowLocked(); {
+	switch now := time.Now(); {
 	case q.shuttingDown:
 		q.cancelDelayLocked(e)
-	case e.schedule.dueAt <= now:
+	case !e.schedule.dueAt.After(now):
 		q.makeReadyLocked(e, now)
 	}
 }
 
 // cancelDelayLocked drops the pending delay or backoff of e, along with its causes.
 func (q *Queue[K]) cancelDelayLocked(e *keyEntry[K]) {
-	q.causePool.releaseList(&e.causes)
-	q.causePool.releaseList(&e.delayCause)
-	q.rescheduleLocked(e, schedule{}, 0)
+	q.dropCausesLocked(&e.causes)
+	q.dropDelayCauseLocked(e)
+	q.rescheduleLocked(e, schedule{})
 }
 
 func (q *Queue[K]) onTimer() {
@@ -80,29 +77,34 @@ func (q *Queue[K]) onTimer() {
 
 // makeDueKeysReadyLocked makes a batch of keys with expired delays ready, then re-arms the timer.
 func (q *Queue[K]) makeDueKeysReadyLocked() {
-	now := q.clock.nowLocked()
-	for n := 0; n < maxDueKeysPerLock && q.delayed.len() > 0 && q.delayed.first().schedule.dueAt <= now; n++ {
+	now := time.Now()
+	for n := 0; n < maxDueKeysPerLock && q.delayed.len() > 0 && !q.delayed.first().schedule.dueAt.After(now); n++ {
 		q.makeReadyLocked(q.delayed.first(), now)
 	}
 	if q.delayed.len() > 0 {
-		q.delayed.timer.fireNoLaterThan(now, q.delayed.first().schedule.dueAt, q.onTimer)
+		q.delayed.timer.fireNoLaterThan(q.delayed.first().schedule.dueAt, q.onTimer)
 	}
 }
 
-func (q *Queue[K]) makeReadyLocked(e *keyEntry[K], now int64) {
+func (q *Queue[K]) makeReadyLocked(e *keyEntry[K], now time.Time) {
 	q.recordExpiredDelayLocked(e, now)
-	q.rescheduleLocked(e, schedule{state: Ready, dueAt: now, flags: e.schedule.flags}, now)
+	next := e.schedule
+	next.state, next.dueAt, next.retryAfter = Ready, now, time.Time{}
+	q.rescheduleLocked(e, next)
 }
 
 // recordExpiredDelayLocked adds the delay's cause to the causes of e once the delay has expired.
-func (q *Queue[K]) recordExpiredDelayLocked(e *keyEntry[K], now int64) {
-	if e.delayCause != nil && e.schedule.dueAt <= now {
-		var c Cause
-		e.delayCause.copyTo(&c)
-		q.causePool.addToList(&e.causes, &c, e.schedule.dueAt)
-		if c.Value != nil {
-			q.cfg.Trace.OnCause(e.key, c, &e.causes.traceValue)
-		}
-		q.causePool.releaseList(&e.delayCause)
+func (q *Queue[K]) recordExpiredDelayLocked(e *keyEntry[K], now time.Time) {
+	if !e.delayCause.isSet() || e.schedule.dueAt.After(now) {
+		return
 	}
+	c := e.delayCause.expiringAt(e.schedule.dueAt)
+	withoutValue := c
+	withoutValue.Value = nil
+	e.causes = appendCause(e.causes, withoutValue, q.cfg.MaxCauses)
+	if c.Value != nil {
+		c.First, c.Last = time.Time{}, time.Time{} // To the hook, these are the times of an event, and a delay has none.
+		q.cfg.Trace.OnCause(e.key, c, &e.causes[0].Value)
+	}
+	q.dropDelayCauseLocked(e)
 }

@@ -1,19 +1,17 @@
 package workqueue
 
 import (
+	"cmp"
 	"container/heap"
 	"slices"
 	"time"
 )
 
-// minHeapCapacityToShrink is the capacity above which a mostly empty delay heap is reallocated.
-const minHeapCapacityToShrink = 4096
-
 // delayQueue orders the delayed keys by due time. One timer serves all of them.
 type delayQueue[K comparable] struct {
 	heap  delayHeap[K]
 	timer delayTimer
-	seq   uint32 // the latest keyEntry.delaySeq, which orders keys with the same due time
+	seq   uint64 // the latest keyEntry.delaySeq, which orders keys with the same due time
 }
 
 func (d *delayQueue[K]) len() int { return len(d.heap) }
@@ -28,8 +26,8 @@ func (d *delayQueue[K]) push(e *keyEntry[K]) {
 }
 
 func (d *delayQueue[K]) remove(e *keyEntry[K]) {
-	heap.Remove(&d.heap, int(e.heapIndex))
-	if cap(d.heap) > minHeapCapacityToShrink && len(d.heap) < cap(d.heap)/8 {
+	heap.Remove(&d.heap, e.heapIndex)
+	if worthShrinking(len(d.heap), cap(d.heap)) {
 		d.heap = slices.Clone(d.heap)
 	}
 }
@@ -40,21 +38,18 @@ type delayHeap[K comparable] []*keyEntry[K]
 func (h delayHeap[K]) Len() int { return len(h) }
 
 func (h delayHeap[K]) Less(i, j int) bool {
-	if h[i].schedule.dueAt != h[j].schedule.dueAt {
-		return h[i].schedule.dueAt < h[j].schedule.dueAt
-	}
-	return int32(h[i].delaySeq-h[j].delaySeq) < 0 // The subtraction stays correct when delaySeq wraps around.
+	return cmp.Or(h[i].schedule.dueAt.Compare(h[j].schedule.dueAt), cmp.Compare(h[i].delaySeq, h[j].delaySeq)) < 0
 }
 
 func (h delayHeap[K]) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].heapIndex, h[j].heapIndex = int32(i), int32(j)
+	h[i].heapIndex, h[j].heapIndex = i, j
 }
 
 // Push implements heap.Interface.
 func (h *delayHeap[K]) Push(x any) {
 	e := x.(*keyEntry[K]) //nolint:forcetypeassert // Only entries are pushed.
-	e.heapIndex = int32(len(*h))
+	e.heapIndex = len(*h)
 	*h = append(*h, e)
 }
 
@@ -70,20 +65,20 @@ func (h *delayHeap[K]) Pop() any {
 type delayTimer struct {
 	timer    *time.Timer
 	armed    bool
-	deadline int64 // when the timer fires; never later than the earliest due time of any key
+	deadline time.Time // when the timer fires; never later than the earliest due time of any key
 }
 
 // fireNoLaterThan arms the timer so that callback runs by deadline. It does not postpone a timer
 // that would fire earlier: one needless wake-up costs less than resetting the timer for every key.
-func (t *delayTimer) fireNoLaterThan(now, deadline int64, callback func()) {
-	if t.armed && t.deadline <= deadline {
+func (t *delayTimer) fireNoLaterThan(deadline time.Time, callback func()) {
+	if t.armed && !t.deadline.After(deadline) {
 		return
 	}
 	t.armed, t.deadline = true, deadline
 	if t.timer == nil {
-		t.timer = time.AfterFunc(time.Duration(deadline-now), callback)
+		t.timer = time.AfterFunc(time.Until(deadline), callback)
 	} else {
-		t.timer.Reset(time.Duration(deadline - now))
+		t.timer.Reset(time.Until(deadline))
 	}
 }
 

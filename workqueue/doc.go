@@ -24,20 +24,9 @@
 //	processing, then urgent       processing, then ready        processing, then ready  processing, then ready        processing, then ready
 //
 // Start reading at workqueue.go, which has Add, Get and Done. Then read delay.go for AddAfter,
-// backoff.go for AddRateLimited, and ready.go for the order in which keys run.
-//
-// # Optimizations
-//
-// A first reading can skip these files. They only save memory or time.
-//
-//	table.go        maps keys to entries in less memory than a Go map
-//	entrylist.go    moves an entry between lists without allocating
-//	idle.go         keeps the entries of idle keys for their next Add
-//	active.go       reuses the record of a reconcile in flight
-//	causelist.go    stores causes compactly
-//	delayqueue.go   serves all delays with one heap and one timer
-//	waiters.go      wakes only as many workers as there are keys
-//	release.go      retries keys early after an outage
+// backoff.go for AddRateLimited, and ready.go for the order in which keys run. A first reading can
+// skip causelist.go, which records why a key was enqueued, and release.go, which retries keys
+// early after an outage.
 //
 // # Guarantees
 //
@@ -60,11 +49,10 @@
 //     keys, and Drain returns when the last of them is done.
 //  11. Done for a key that no worker holds only increments a counter. If another worker
 //     holds the key, an extra Done releases it, which breaks guarantee 1.
-//  12. Causes and failure counts are bounded, and memory is released when keys leave. A key
-//     in backoff with no later events uses 140 bytes plus its strings (268 with OnCause).
+//  12. Causes and failure counts are bounded, and memory is released when keys leave.
+//     Keys that back off for the same reason share one copy of that cause.
 //  13. A queue has no goroutine. Its single timer is set only for delayed keys.
-//  14. Add, Get and Done do not allocate for the 4096 most recently idle keys while fewer
-//     than 512 keys are ready or in flight.
+//  14. The queue keeps nothing for an idle key that has no failures.
 //  15. The cause of a delay or backoff is reported only if it expires before anything
 //     supersedes it. Causes are ordered by time.
 //  16. Release shortens only backoffs from AddTroubled, oldest first, spaced apart and never

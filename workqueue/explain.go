@@ -1,6 +1,9 @@
 package workqueue
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Stats is a snapshot of a queue's gauges and counters.
 type Stats struct {
@@ -29,19 +32,19 @@ func (q *Queue[K]) Stats() Stats {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	s := q.stats
-	s.Ready, s.ReadyLow = q.ready.len(), q.ready.byPriority[lowPriority].keyCount
+	s.Ready, s.ReadyLow = q.ready.len(), q.ready.low.keyCount
 	s.Waiting = q.delayed.len() - s.BackingOff
-	s.Troubled, s.Remembered = q.earlyRetries.candidates.size, q.idle.withFailures.size
-	now := q.clock.nowLocked()
-	for e := q.processing.head; e != nil; e = e.next {
+	s.Troubled, s.Remembered = q.earlyRetries.candidates.Len(), q.remembered.Len()
+	now := time.Now()
+	for _, e := range q.processing {
 		if e.state() == Dirty {
 			s.Dirty++
 		}
-		age := time.Duration(now - e.activeReconcile.startedAt)
+		age := now.Sub(e.activeReconcile.startedAt)
 		s.UnfinishedWork += age
 		s.LongestRunning = max(s.LongestRunning, age)
 	}
-	s.Processing = q.processing.size - s.Dirty
+	s.Processing = len(q.processing) - s.Dirty
 	return s
 }
 
@@ -66,35 +69,32 @@ type Explanation struct {
 
 // Explain returns the state of key. An unknown key is reported as idle.
 func (q *Queue[K]) Explain(key K) Explanation {
-	hash := q.entries.hash(key)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	e := q.entries.find(key, hash)
+	e := q.entries[key]
 	if e == nil {
 		return Explanation{}
 	}
-	q.recordExpiredDelayLocked(e, q.clock.nowLocked())
+	q.recordExpiredDelayLocked(e, time.Now())
 	x := Explanation{
 		State:    e.state(),
-		Ahead:    e.schedule.hasFlag(flagHighPriority),
-		Low:      e.schedule.hasFlag(flagLowPriority),
-		Failures: int(e.failures),
-		Causes:   appendCauses(nil, e.causes, q.clock.epoch),
+		Ahead:    e.schedule.priority == highPriority,
+		Low:      e.schedule.priority == lowPriority,
+		Failures: e.failures,
+		Causes:   slices.Clone(e.causes),
 	}
 	switch {
 	case e.schedule.isDelayed():
-		x.Due = q.clock.toTime(e.schedule.dueAt)
-		if e.delayCause != nil {
-			c := Cause{First: x.Due, Last: x.Due}
-			e.delayCause.copyTo(&c)
-			x.Causes = append(x.Causes, c)
+		x.Due = e.schedule.dueAt
+		if e.delayCause.isSet() {
+			x.Causes = append(x.Causes, e.delayCause.expiringAt(x.Due))
 		}
 	case e.schedule.state == Ready:
-		x.ReadySince = q.clock.toTime(e.schedule.dueAt)
+		x.ReadySince = e.schedule.dueAt
 	}
 	if e.activeReconcile != nil {
-		x.ProcessingSince = q.clock.toTime(e.activeReconcile.startedAt)
-		x.Running = appendCauses(nil, e.activeReconcile.causes, q.clock.epoch)
+		x.ProcessingSince = e.activeReconcile.startedAt
+		x.Running = slices.Clone(e.activeReconcile.causes)
 	}
 	return x
 }

@@ -15,64 +15,45 @@ func (q *Queue[K]) checkInvariants(t *testing.T) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	var counts [Dirty + 1]int
-	keys, troubled, perNamespace := 0, 0, map[*namespaceQueues[K]]int{}
-	for _, e := range q.entries.entries {
-		if e == nil {
-			continue
-		}
-		keys++
+	troubled := 0
+	for key, e := range q.entries {
 		counts[e.state()]++
-		perNamespace[e.namespaceQueues]++
-		if e.schedule.retryAfter > 0 && e.activeReconcile == nil {
+		mayBeShortened := !e.schedule.retryAfter.IsZero()
+		if mayBeShortened && !e.isProcessing() {
 			troubled++
 		}
 		switch {
-		case q.entries.find(e.key, e.keyHash) != e:
-			t.Fatalf("%v is in the table and not found", e.key)
-		case e.state() == Idle && (e.causes != nil || e.delayCause != nil):
-			t.Fatalf("%v is idle and has causes", e.key)
-		case e.delayCause != nil && !e.schedule.isDelayed(), e.schedule.retryAfter > 0 && e.schedule.state != BackingOff:
-			t.Fatalf("%v has leftover backoff state: %+v", e.key, e.schedule)
+		case e.key != key:
+			t.Fatalf("%v has the entry of %v", key, e.key)
+		case e.state() == Idle && (e.causes != nil || e.failures == 0):
+			t.Fatalf("%v is idle, with causes %v and %d failures", key, e.causes, e.failures)
+		case e.delayCause.isSet() && !e.schedule.isDelayed(), mayBeShortened && e.schedule.state != BackingOff:
+			t.Fatalf("%v has leftover backoff state: %+v", key, e.schedule)
 		}
 	}
-	reported := [Dirty + 1]int{q.idle.withoutFailures.size + q.idle.withFailures.size, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
-	if keys != q.entries.size || counts != reported {
-		t.Fatalf("%d keys in states %v; the queue says %d in %v", keys, counts, q.entries.size, reported)
+	reported := [Dirty + 1]int{s.Remembered, s.Waiting, s.BackingOff, s.Ready, s.Processing, s.Dirty}
+	if counts != reported || s.Troubled != troubled {
+		t.Fatalf("keys are in states %v, and %d are troubled; the queue says %v and %d", counts, troubled, reported, s.Troubled)
 	}
-	for place, n := range map[string][2]int{
-		"idle":        {q.idle.withoutFailures.size + q.idle.withFailures.size, counts[Idle]},
-		"ready":       {q.ready.len(), counts[Ready]},
-		"delayed":     {q.delayed.len(), counts[Waiting] + counts[BackingOff]},
-		"processing":  {q.processing.size, counts[Processing] + counts[Dirty]},
-		"early retry": {q.earlyRetries.candidates.size, troubled},
-	} {
-		if n[0] != n[1] {
-			t.Fatalf("%d keys are in the %s list, want %d", n[0], place, n[1])
+	for _, level := range []*priorityLevel[K]{&q.ready.normal, &q.ready.low} {
+		keys := 0
+		for _, sub := range level.turns {
+			if keys += sub.len(); sub.len() == 0 || level.byName[sub.namespace] != sub {
+				t.Fatalf("namespace %q has a turn, with %d keys", sub.namespace, sub.len())
+			}
+		}
+		if keys != level.keyCount || len(level.turns) != len(level.byName) {
+			t.Fatalf("%d keys are in %d namespaces; the level says %d in %d", keys, len(level.turns), level.keyCount, len(level.byName))
 		}
 	}
-	lined := 0
-	for _, queues := range q.ready.namespaces {
-		lined += queues.byPriority[normalPriority].len() + queues.byPriority[lowPriority].len()
-	}
-	if lined != counts[Ready] {
-		t.Fatalf("%d keys are in the namespace queues, but %d are ready", lined, counts[Ready])
-	}
-	for queues, n := range perNamespace {
-		if queues.refCount != n || q.ready.namespaces[queues.name] != queues {
-			t.Fatalf("namespace %q has %d keys, but refCount is %d", queues.name, n, queues.refCount)
-		}
-	}
-	if len(perNamespace) != len(q.ready.namespaces) {
-		t.Fatalf("%d tenants have keys, %d are known", len(perNamespace), len(q.ready.namespaces))
-	}
-	if q.delayed.len() > 0 && (!q.delayed.timer.armed || q.delayed.timer.deadline > q.delayed.first().schedule.dueAt) {
-		t.Fatalf("the first key is due at %d, but the timer is %+v", q.delayed.first().schedule.dueAt, q.delayed.timer)
+	if q.delayed.len() > 0 && (!q.delayed.timer.armed || q.delayed.timer.deadline.After(q.delayed.first().schedule.dueAt)) {
+		t.Fatalf("the first key is due at %v, but the timer is %+v", q.delayed.first().schedule.dueAt, q.delayed.timer)
 	}
 }
 
 // This test uses enough keys that the queue evicts the entries of idle keys, which the tests in model_test.go do not cover.
 func TestInvariantsHoldUnderRandomOperations(t *testing.T) {
-	const keys, steps, maxHeld = 4 * maxCachedIdle, 60_000, 300
+	const keys, steps, maxHeld = 16_000, 60_000, 300
 	synctest.Test(t, func(t *testing.T) {
 		r := rand.New(rand.NewPCG(1, 2))
 		q := New(Config[int]{Namespace: func(k int) string { return fmt.Sprint(k % 500) }, MaxRemembered: 300})

@@ -222,8 +222,8 @@ func (k *modelKey) lane() int {
 func (m *model) enter(name string) {
 	k, ns := m.keys[name], name[:1]
 	l := m.lanes[k.lane()]
-	if l.of(ns) == 0 {
-		l.turns[ns] = map[string]int{}
+	if l.of(ns) == 0 { // a namespace without ready keys has no history
+		l.turns[ns], l.passed[ns] = map[string]int{}, 0
 	}
 	l.keys[ns][k.ahead] = append(l.keys[ns][k.ahead], name)
 }

@@ -1,41 +1,29 @@
 package workqueue
 
-// Indexes of the two priority levels in readyQueue.byPriority.
-const (
-	normalPriority = iota
-	lowPriority
-)
+import "slices"
 
 // readyQueue orders the ready keys. It picks a priority level, then the next namespace at that
 // level, then that namespace's oldest key, preferring urgent keys.
 type readyQueue[K comparable] struct {
-	byPriority            [2]priorityLevel[K]
-	namespaces            map[string]*namespaceQueues[K]
+	normal, low           priorityLevel[K] // urgent keys are at the normal level
 	lowPriorityStarvation starvationGuard
+
+	namespaceOf          func(K) string
+	lowEvery, plainEvery int
 }
 
-// priorityLevel holds the ready keys of one priority and serves their namespaces round-robin. So
-// 10,000 keys in one namespace delay another namespace's key by only one Get.
+// priorityLevel serves its namespaces round-robin. So 10,000 keys in one namespace delay another namespace's key by only one Get.
 type priorityLevel[K comparable] struct {
-	head, tail *subqueue[K]
-	keyCount   int
+	byName   map[string]*subqueue[K] // the namespaces that have a key at this level
+	turns    []*subqueue[K]          // the same namespaces, in the order of their turns
+	keyCount int
 }
 
-// namespaceQueues holds the ready keys of one namespace, by priority. It is deleted when the queue
-// has no more entries in that namespace.
-type namespaceQueues[K comparable] struct {
-	name       string
-	refCount   int // number of keyEntry values that point to this struct, ready or not
-	byPriority [2]subqueue[K]
-}
-
-// subqueue holds the ready keys of one namespace at one priority level. It can be empty and still in the
-// round-robin, if its last key has moved to another priority. pop then skips and removes it.
+// subqueue holds the ready keys of one namespace at one priority level, oldest first.
 type subqueue[K comparable] struct {
-	urgentKeys, nonUrgentKeys entryList[K]
+	namespace                 string
+	urgentKeys, nonUrgentKeys []*keyEntry[K]
 	nonUrgentStarvation       starvationGuard
-	inRoundRobin              bool
-	next                      *subqueue[K]
 }
 
 // starvationGuard gives lower-priority keys a turn after they were skipped a few times. Going by their
@@ -56,101 +44,84 @@ func (g *starvationGuard) isLowerPriorityTurn(higherPriorityKeys, lowerPriorityK
 	return true
 }
 
-func (r *readyQueue[K]) len() int {
-	return r.byPriority[normalPriority].keyCount + r.byPriority[lowPriority].keyCount
+func newReadyQueue[K comparable](cfg Config[K]) readyQueue[K] {
+	return readyQueue[K]{
+		normal:      priorityLevel[K]{byName: map[string]*subqueue[K]{}},
+		low:         priorityLevel[K]{byName: map[string]*subqueue[K]{}},
+		namespaceOf: cfg.Namespace,
+		lowEvery:    cfg.LowEvery,
+		plainEvery:  cfg.PlainEvery,
+	}
 }
 
-// findListForEntry returns the priority level, subqueue and list in which e belongs.
-func (r *readyQueue[K]) findListForEntry(e *keyEntry[K]) (*priorityLevel[K], *subqueue[K], *entryList[K]) {
-	i := normalPriority
-	if e.schedule.hasFlag(flagLowPriority) {
-		i = lowPriority
+func (r *readyQueue[K]) len() int { return r.normal.keyCount + r.low.keyCount }
+
+// placeOf returns the priority level, subqueue and slice in which e belongs. It creates a missing subqueue.
+func (r *readyQueue[K]) placeOf(e *keyEntry[K]) (*priorityLevel[K], *subqueue[K], *[]*keyEntry[K]) {
+	level := &r.normal
+	if e.schedule.priority == lowPriority {
+		level = &r.low
 	}
-	sub := &e.namespaceQueues.byPriority[i]
-	if e.schedule.hasFlag(flagHighPriority) {
-		return &r.byPriority[i], sub, &sub.urgentKeys
+	namespace := r.namespaceOf(e.key)
+	sub := level.byName[namespace]
+	if sub == nil {
+		sub = &subqueue[K]{namespace: namespace}
+		level.byName[namespace], level.turns = sub, append(level.turns, sub)
 	}
-	return &r.byPriority[i], sub, &sub.nonUrgentKeys
+	if e.schedule.priority == highPriority {
+		return level, sub, &sub.urgentKeys
+	}
+	return level, sub, &sub.nonUrgentKeys
 }
 
 func (r *readyQueue[K]) push(e *keyEntry[K]) {
-	level, sub, keys := r.findListForEntry(e)
-	if !sub.inRoundRobin {
-		level.pushBack(sub)
-	}
-	keys.push(e)
+	level, _, keys := r.placeOf(e)
+	*keys = append(*keys, e)
 	level.keyCount++
 }
 
+// remove takes e out of turn. It searches the keys of e's namespace, but is called only when a ready key's priority rises.
 func (r *readyQueue[K]) remove(e *keyEntry[K]) {
-	level, _, keys := r.findListForEntry(e)
-	keys.remove(e)
-	level.decrementKeyCount()
+	level, sub, keys := r.placeOf(e)
+	*keys = without(*keys, e)
+	level.keyCount--
+	if sub.len() == 0 {
+		delete(level.byName, sub.namespace)
+		level.turns = without(level.turns, sub)
+	}
 }
 
-// pop removes and returns the next key, or nil if no key is ready. The intervals are
-// Config.LowEvery and Config.PlainEvery.
-func (r *readyQueue[K]) pop(lowPriorityInterval, nonUrgentInterval int) *keyEntry[K] {
-	level := &r.byPriority[normalPriority]
-	if r.lowPriorityStarvation.isLowerPriorityTurn(level.keyCount, r.byPriority[lowPriority].keyCount, lowPriorityInterval) {
-		level = &r.byPriority[lowPriority]
+// pop removes and returns the next key. The queue must not be empty.
+func (r *readyQueue[K]) pop() *keyEntry[K] {
+	level := &r.normal
+	if r.lowPriorityStarvation.isLowerPriorityTurn(r.normal.keyCount, r.low.keyCount, r.lowEvery) {
+		level = &r.low
 	}
-	for level.head != nil {
-		sub := level.popFront()
-		keys := &sub.urgentKeys
-		if sub.nonUrgentStarvation.isLowerPriorityTurn(keys.size, sub.nonUrgentKeys.size, nonUrgentInterval) {
-			keys = &sub.nonUrgentKeys
-		}
-		if e := keys.head; e != nil {
-			keys.remove(e)
-			if sub.len() > 0 {
-				level.pushBack(sub)
-			}
-			level.decrementKeyCount()
-			return e
-		}
+	sub := popFront(&level.turns)
+	keys := &sub.urgentKeys
+	if sub.nonUrgentStarvation.isLowerPriorityTurn(len(sub.urgentKeys), len(sub.nonUrgentKeys), r.plainEvery) {
+		keys = &sub.nonUrgentKeys
 	}
-	return nil
-}
-
-func (s *subqueue[K]) len() int { return s.urgentKeys.size + s.nonUrgentKeys.size }
-
-func (l *priorityLevel[K]) pushBack(sub *subqueue[K]) {
-	if l.head == nil {
-		l.head = sub
+	e := popFront(keys)
+	level.keyCount--
+	if sub.len() > 0 {
+		level.turns = append(level.turns, sub)
 	} else {
-		l.tail.next = sub
+		delete(level.byName, sub.namespace)
 	}
-	l.tail, sub.inRoundRobin = sub, true
+	return e
 }
 
-func (l *priorityLevel[K]) popFront() *subqueue[K] {
-	sub := l.head
-	l.head, sub.next, sub.inRoundRobin = sub.next, nil, false
-	return sub
+func (s *subqueue[K]) len() int { return len(s.urgentKeys) + len(s.nonUrgentKeys) }
+
+func popFront[T any](s *[]*T) *T {
+	first := (*s)[0]
+	(*s)[0] = nil // The slice's array would otherwise keep the element alive.
+	*s = (*s)[1:]
+	return first
 }
 
-// decrementKeyCount records that a key was removed. If no keys remain, it also removes the empty
-// subqueues from the round-robin.
-func (l *priorityLevel[K]) decrementKeyCount() {
-	l.keyCount--
-	for l.keyCount == 0 && l.head != nil {
-		l.popFront()
-	}
-}
-
-func (r *readyQueue[K]) retainNamespace(name string) *namespaceQueues[K] {
-	ns := r.namespaces[name]
-	if ns == nil {
-		ns = &namespaceQueues[K]{name: name}
-		r.namespaces[name] = ns
-	}
-	ns.refCount++
-	return ns
-}
-
-func (r *readyQueue[K]) releaseNamespace(ns *namespaceQueues[K]) {
-	if ns.refCount--; ns.refCount == 0 {
-		delete(r.namespaces, ns.name)
-	}
+func without[T comparable](s []T, element T) []T {
+	i := slices.Index(s, element)
+	return slices.Delete(s, i, i+1)
 }

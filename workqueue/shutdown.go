@@ -17,9 +17,8 @@ func (q *Queue[K]) ShutDown() {
 	q.delayed.timer.stop()
 	for q.delayed.len() > 0 {
 		q.cancelDelayLocked(q.delayed.heap[q.delayed.len()-1])
-		q.trimIdleLocked()
 	}
-	q.keyReadyCond.broadcast()
+	q.keyReady.Broadcast()
 	q.signalIfDrainedLocked()
 }
 
@@ -39,7 +38,7 @@ func (q *Queue[K]) Drain(ctx context.Context) error {
 
 // signalIfDrainedLocked wakes the callers of Drain once the queue is shut down and its last key is done.
 func (q *Queue[K]) signalIfDrainedLocked() {
-	if !q.shuttingDown || q.ready.len() > 0 || q.processing.size > 0 {
+	if !q.shuttingDown || q.ready.len() > 0 || len(q.processing) > 0 {
 		return
 	}
 	select {

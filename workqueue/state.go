@@ -1,5 +1,7 @@
 package workqueue
 
+import "time"
+
 // State is the state of a key in the queue.
 type State uint8
 
@@ -24,45 +26,23 @@ func (s State) String() string {
 }
 
 // schedule describes when a key is reconciled next. For a key in flight, it takes effect at Done.
-// Keep it to four fields: the Go compiler does not hold larger structs in registers.
 type schedule struct {
-	dueAt      int64  // when the delay ends, or when the key became ready
-	retryAfter uint32 // earliest time to which Release may shorten the backoff (see encodeRetryAfter); 0 if it may not
-	state      State  // Idle, Waiting, BackingOff or Ready
-	flags      scheduleFlags
+	dueAt      time.Time // when the delay ends, or when the key became ready
+	retryAfter time.Time // the earliest time to which Release may shorten the backoff; zero if it may not
+
+	state        State // Idle, Waiting, BackingOff or Ready
+	priority     priority
+	skipsBackoff bool // set by AddUrgent and Config.EndsBackoff
+	shortened    bool // Release shortened the backoff
 }
-
-// scheduleFlags packs four booleans into one field of schedule.
-type scheduleFlags uint8
-
-const (
-	flagUrgent           scheduleFlags = 1 << iota // set by AddUrgent; the key skips any backoff
-	flagHighPriority                               // set by AddUrgent and inherited by retries
-	flagLowPriority                                // set if the key was enqueued only by AddLow
-	flagBackoffShortened                           // Release shortened the backoff
-
-	priorityFlags = flagHighPriority | flagLowPriority
-	urgentFlags   = flagUrgent | flagHighPriority
-)
-
-func (s schedule) hasFlag(flag scheduleFlags) bool { return s.flags&flag != 0 }
 
 func (s schedule) isDelayed() bool { return s.state == Waiting || s.state == BackingOff }
 
-func (s schedule) skipsBackoff() bool { return s.hasFlag(flagUrgent) }
+// priority orders the ready keys. A retry inherits it from the reconcile that failed.
+type priority int8
 
-func (s schedule) hasSamePriority(other schedule) bool {
-	return s.flags&priorityFlags == other.flags&priorityFlags
-}
-
-// withHigherPriorityOf returns s with the priority of a or of b, whichever is higher.
-func (s schedule) withHigherPriorityOf(a, b schedule) schedule {
-	s.flags &^= priorityFlags
-	switch {
-	case a.hasFlag(flagHighPriority) || b.hasFlag(flagHighPriority):
-		s.flags |= flagHighPriority
-	case a.hasFlag(flagLowPriority) && b.hasFlag(flagLowPriority):
-		s.flags |= flagLowPriority
-	}
-	return s
-}
+const (
+	lowPriority    priority = iota - 1 // the key was enqueued only by AddLow
+	normalPriority                     // the zero value
+	highPriority                       // the key was enqueued by AddUrgent
+)

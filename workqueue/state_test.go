@@ -4,11 +4,12 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 )
 
 // The function merge must compute the same state transitions as the table in doc.go.
 func TestStateTransitionsMatchDocumentedTable(t *testing.T) {
-	const early, late = 5, 9
+	early, late := time.Unix(5, 0), time.Unix(9, 0)
 	type row struct {
 		held bool
 		have schedule
@@ -22,11 +23,11 @@ func TestStateTransitionsMatchDocumentedTable(t *testing.T) {
 		{true, schedule{state: Waiting, dueAt: early}},
 		{true, schedule{state: BackingOff, dueAt: early}},
 		{true, schedule{state: Ready}},
-		{true, schedule{state: Ready, flags: flagUrgent}},
+		{true, schedule{state: Ready, skipsBackoff: true}},
 	}
 	asks := []schedule{
 		{state: Ready},
-		{state: Ready, flags: flagUrgent},
+		{state: Ready, skipsBackoff: true},
 		{state: Waiting, dueAt: late},
 		{state: BackingOff, dueAt: late},
 	}
@@ -42,9 +43,9 @@ func TestStateTransitionsMatchDocumentedTable(t *testing.T) {
 		line := []string{name(r.held, r.have, true)}
 		for _, ask := range asks {
 			cell := name(r.held, merge(r.held, r.have, ask), false)
-			if ask.dueAt > 0 && ask.state == r.have.state && merge(r.held, r.have, ask) == r.have {
+			if ask.isDelayed() && ask.state == r.have.state && merge(r.held, r.have, ask) == r.have {
 				earlier := ask
-				earlier.dueAt = early - 1
+				earlier.dueAt = early.Add(-1)
 				if merge(r.held, r.have, earlier) == earlier {
 					cell += " *"
 				}
@@ -70,7 +71,7 @@ func columns(line string) []string {
 
 func name(held bool, w schedule, showUrgent bool) string {
 	then := w.state.String()
-	if w.hasFlag(flagUrgent) && showUrgent {
+	if w.skipsBackoff && showUrgent {
 		then = "urgent"
 	}
 	switch {

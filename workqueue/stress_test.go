@@ -162,35 +162,3 @@ func TestQueuesHaveNoGoroutines(t *testing.T) {
 		time.Sleep(50 * time.Millisecond) // let the 5 ms retry timers fire
 	})
 }
-
-// Guarantee 14: enqueueing a previously seen key does not allocate.
-func TestEnqueueingPreviouslySeenKeyDoesNotAllocate(t *testing.T) {
-	q := workqueue.New(workqueue.Config[key]{Namespace: namespace})
-	keys := someKeys(100)
-	timeout := workqueue.Cause{Source: "reconcile", Event: "requeue-after"}
-	ctx := t.Context()
-	i := 0
-	cycle := func() {
-		k := keys[i%len(keys)]
-		i++
-		q.Add(k, change)
-		got, _, err := q.Get(ctx)
-		if err != nil || got != k {
-			t.Fatalf("Get = %v, %v", got, err)
-		}
-		q.AddAfter(k, time.Hour, timeout)
-		q.Add(k, change) // marks the key dirty, which cancels the delay
-		q.Done(k)
-		if got, _, err = q.Get(ctx); err != nil || got != k {
-			t.Fatalf("Get = %v, %v", got, err)
-		}
-		q.Forget(k)
-		q.Done(k)
-	}
-	for range 2 * len(keys) {
-		cycle()
-	}
-	if n := testing.AllocsPerRun(1000, cycle); n != 0 {
-		t.Errorf("a cycle of Add, Get and Done allocates %v times, want 0", n)
-	}
-}

@@ -61,24 +61,30 @@ type Asked struct {
 
 // traceEnqueueLocked calls the OnAsk and OnCause hooks for an enqueue. If the queue ignored a
 // requested delay because the key was already scheduled, only OnAsk is called.
-func (q *Queue[K]) traceEnqueueLocked(e *keyEntry[K], from State, request schedule, c *Cause, rescheduled bool) {
+func (q *Queue[K]) traceEnqueueLocked(e *keyEntry[K], from State, request schedule, c Cause, rescheduled bool) {
 	if q.cfg.Trace.OnAsk == nil && q.cfg.Trace.OnCause == nil {
 		return
 	}
-	asked := Asked{Cause: *c, Urgent: request.hasFlag(flagUrgent), Low: request.hasFlag(flagLowPriority), From: from, To: e.state()}
+	asked := Asked{Cause: c, Urgent: request.skipsBackoff, Low: request.priority == lowPriority, From: from, To: e.state()}
 	if e.schedule.isDelayed() {
-		asked.Due = q.clock.toTime(e.schedule.dueAt)
+		asked.Due = e.schedule.dueAt
 	}
 	if onAsk := q.cfg.Trace.OnAsk; onAsk != nil {
 		onAsk(e.key, asked)
 	}
-	list := e.causes
-	if request.isDelayed() {
-		list = e.delayCause
+	asked.Cause.Value = nil
+	switch onCause := q.cfg.Trace.OnCause; {
+	case onCause == nil:
+	case !request.isDelayed() && len(e.causes) > 0:
+		onCause(e.key, asked.Cause, &e.causes[0].Value)
+	case request.isDelayed() && rescheduled && e.delayCause.isSet():
+		onCause(e.key, asked.Cause, &e.delayCause.traceValue)
 	}
-	if onCause := q.cfg.Trace.OnCause; onCause != nil && list != nil && (rescheduled || !request.isDelayed()) {
-		asked.Cause.Value = nil
-		onCause(e.key, asked.Cause, &list.traceValue)
+}
+
+func (q *Queue[K]) traceReleaseLocked(value any) {
+	if onRelease := q.cfg.Trace.OnRelease; onRelease != nil && value != nil {
+		onRelease(value)
 	}
 }
 

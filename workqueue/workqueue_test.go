@@ -561,8 +561,8 @@ func TestRoundRobinContinuesAfterNamespaceIsEmptied(t *testing.T) {
 		r.Add("a/1", because("update"))
 		r.run("a/1")
 		r.AddLow("a/2", because("initial"))
-		r.run("a/2") // namespace "a" kept its place ahead of "b" in the round-robin order
-		r.run("b/1")
+		r.run("b/1") // namespace "a" left the round-robin with its last key, and joined again behind "b"
+		r.run("a/2")
 		r.empty()
 	})
 }
@@ -781,7 +781,6 @@ func TestFailureCountsOfIdleKeysAreBounded(t *testing.T) {
 }
 
 // Guarantee 12: the queue's memory use is bounded, and is freed when keys leave the queue.
-// The queue keeps a few unused entries for reuse. The test adds far more keys than that, so most of the memory must be freed.
 func TestQueueReleasesMemory(t *testing.T) {
 	const n = 100_000
 	q := workqueue.New(workqueue.Config[string]{Limiter: workqueue.Exponential(0, 0)})
