@@ -114,7 +114,7 @@ func (b *objectBuffer) borrowString(in *input.Buffer, s input.Span) string {
 		return unsafeString(in.Data[s.From:s.To])
 	}
 	from := len(b.unescapedStrings)
-	b.unescapedStrings = input.AppendUnquoted(b.unescapedStrings, in.Data[s.From:s.To])
+	b.unescapedStrings = in.AppendUnescaped(b.unescapedStrings, s)
 	return unsafeString(b.unescapedStrings[from:])
 }
 

@@ -37,10 +37,10 @@ func (o *Object) Cut(paths ...Path) (*Object, error) {
 	if o.format == Protobuf {
 		return o.stripProtobuf(paths)
 	}
-	return o.stripJSON(paths)
+	return o.stripJSON(paths), nil
 }
 
-func (o *Object) stripJSON(paths []Path) (*Object, error) {
+func (o *Object) stripJSON(paths []Path) *Object {
 	metadataAt := 0
 	if o.metadataEnd > 0 && allUnderMetadata(paths) {
 		metadataAt = int(o.metadataStart) - len(o.borrowedRawPrefix())
@@ -54,19 +54,16 @@ func (o *Object) stripJSON(paths []Path) (*Object, error) {
 	} else {
 		cutter = new(jsonscan.Cutter)
 	}
-	removed, err := cutter.Find(o.raw, toFieldPaths(paths), metadataAt, managedFields)
-	if err != nil {
-		return nil, fmt.Errorf("strip fields from %s: %w", o.key, toExportedError(err))
-	}
+	removed := cutter.Find(o.raw, toFieldPaths(paths), metadataAt, managedFields)
 	if len(removed) == 0 {
-		return o, nil
+		return o
 	}
 	stripped := o.copyWithRaw(jsonscan.CopyWithout(o.borrowedRawPrefix(), o.raw, removed))
 	stripped.metadataStart, stripped.metadataEnd = o.offsetAfterRemoval(o.metadataStart, removed), o.offsetAfterRemoval(o.metadataEnd, removed)
 	if stripped.metadataStart == 0 || stripped.metadataEnd == 0 {
 		stripped.metadataStart, stripped.metadataEnd = 0, 0
 	}
-	return stripped, nil
+	return stripped
 }
 
 func (o *Object) stripProtobuf(paths []Path) (*Object, error) {

@@ -22,7 +22,7 @@ func decodeInto[T any](o *Object, into *T) (ordinary bool, err error) {
 	case o.format == Protobuf:
 		err = o.unmarshalProtobuf(into, reflect.ValueOf(into).Elem())
 	case !isCustom:
-		err = fastjson.Unmarshal(o.Bytes(), into)
+		err = fastjson.UnmarshalValid(o.Bytes(), into)
 	case !onlyForUnknownFields || !fastjson.Try(o.Bytes(), into, true):
 		*into = *new(T)
 		ordinary, err = false, custom.DecodeJSON(o.Bytes())
@@ -39,7 +39,7 @@ func (o *Object) DecodeInto(into any) (err error) {
 	if o.format == Protobuf {
 		err = o.unmarshalProtobuf(into, reflect.ValueOf(into).Elem())
 	} else {
-		err = fastjson.Unmarshal(o.Bytes(), into)
+		err = fastjson.UnmarshalValid(o.Bytes(), into)
 	}
 	if err != nil {
 		return &DecodeError{Key: o.key, Type: reflect.TypeOf(into).Elem().String(), Err: err}

@@ -1,7 +1,7 @@
 // Package wire reads API server responses into objects without decoding them.
 //
 // client-go decodes every watch event into a struct, although most events change only a
-// few of its fields. This package makes one pass over the bytes instead.
+// few of its fields. This package only scans the bytes.
 // It extracts the metadata needed to store, index and route an object, plus any extra
 // fields declared as a Facet. The cache keeps the bytes and readers decode on demand.
 // With a Decoded, they decode only the fields that changed since the previous read.

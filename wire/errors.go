@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/wire/internal/input"
+	"millrace/wire/internal/jsonscan"
 	"millrace/wire/internal/metadata"
 	"millrace/wire/internal/protoscan"
 )
@@ -61,6 +62,11 @@ func newScanError(in *input.Buffer, m *metadata.Fields) *ScanError {
 	e.Key.Name = string(in.Text(m.Name))
 	e.ResourceVersion = string(in.Text(m.ResourceVersion))
 	return e
+}
+
+func newSyntaxScanError(e *jsonscan.SyntaxError) *ScanError {
+	key := types.NamespacedName{Namespace: e.Identity.Namespace, Name: e.Identity.Name}
+	return &ScanError{Key: key, ResourceVersion: e.Identity.ResourceVersion, Err: toExportedError(e.Err)}
 }
 
 // SyntaxError reports malformed JSON or protobuf.

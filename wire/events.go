@@ -60,18 +60,20 @@ type Event struct {
 
 // EventReader reads one watch stream. It is not safe for concurrent use.
 type EventReader struct {
-	format         Format
-	lexer          jsonscan.Lexer // for protobuf, only the lexer's Buffer is used
-	scanResult     metadata.Fields
-	currentObject  objectBuffer
-	skipToNextLine bool  // true after a JSON syntax error
-	err            error // terminal error, returned by every later call
+	format        Format
+	in            input.Buffer
+	jsonStream    *jsonscan.Stream
+	jsonScanner   jsonscan.Scanner
+	scanResult    metadata.Fields
+	currentObject objectBuffer
+	err           error // terminal error, returned by every later call
 }
 
 // Events returns a reader for the watch stream r. It reads on demand and never closes r.
 func (s *Scanner) Events(f Format, r io.Reader) *EventReader {
 	e := &EventReader{format: f, currentObject: objectBuffer{scanner: s}, scanResult: s.newScanResult()}
-	e.lexer.Buffer = input.FromReader(r)
+	e.in = input.FromReader(r)
+	e.jsonStream = jsonscan.NewStream(&e.in)
 	if f != JSON && f != Protobuf {
 		e.err = ErrFormat
 	}
@@ -97,22 +99,12 @@ func (e *EventReader) Next() (Event, error) {
 }
 
 func (e *EventReader) nextJSON() (Event, error) {
-	l, in := &e.lexer, &e.lexer.Buffer
-	if e.skipToNextLine {
-		l.SkipLine()
-		e.skipToNextLine = false
+	event, err := e.jsonStream.NextEvent()
+	if err != nil {
+		return Event{}, e.handleJSONError(err)
 	}
-	if !l.BeginEvent() {
-		if e.err = in.Err; !errors.Is(e.err, io.EOF) {
-			e.err = fmt.Errorf("read watch event: %w", e.err)
-		}
-		return Event{}, e.err
-	}
-	defer in.Release()
-	typeName, object := l.ScanEvent(&e.scanResult)
-	if in.Err != nil {
-		return Event{}, e.handleJSONError()
-	}
+	typeName, object := e.jsonScanner.ScanEvent(event, &e.scanResult)
+	in := &e.jsonScanner.In
 	t := parseEventType(in.Text(typeName))
 	if t == Error {
 		return Event{Type: t, Status: decodeJSONStatus(in.Data[object.From:object.To])}, nil
@@ -122,25 +114,19 @@ func (e *EventReader) nextJSON() (Event, error) {
 	return newEvent(t, o, err)
 }
 
-// handleJSONError handles an error in the middle of an event. Only a syntax error is recoverable.
-func (e *EventReader) handleJSONError() error {
-	in := &e.lexer.Buffer
-	if _, ok := errors.AsType[*input.SyntaxError](in.Err); ok {
-		err := newScanError(in, &e.scanResult)
-		// Rewind to the start of the malformed event before searching for its closing newline. If
-		// the event was truncated, the lexer may already have read past that newline.
-		in.Err, in.Pos, e.skipToNextLine = nil, 0, true
-		return err
+// handleJSONError makes every error permanent, except for a syntax error.
+func (e *EventReader) handleJSONError(err error) error {
+	if syntax, ok := errors.AsType[*jsonscan.SyntaxError](err); ok {
+		return newSyntaxScanError(syntax)
 	}
-	e.err = io.ErrUnexpectedEOF
-	if !errors.Is(in.Err, io.EOF) {
-		e.err = fmt.Errorf("read watch event: %w", in.Err)
+	if e.err = err; !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+		e.err = fmt.Errorf("read watch event: %w", err)
 	}
 	return e.err
 }
 
 func (e *EventReader) nextProtobuf() (Event, error) {
-	in := &e.lexer.Buffer
+	in := &e.in
 	frame, err := protoscan.ReadFrame(in)
 	if err != nil {
 		e.err = err

@@ -36,17 +36,17 @@ func (s *Scanner) List(f Format, r io.Reader, item func(*Object, error) error) (
 // ListWithType is like List, but also returns the list's own apiVersion and kind, such as "PodList".
 func (s *Scanner) ListWithType(f Format, r io.Reader, item func(*Object, error) error) (ListMeta, metav1.TypeMeta, error) {
 	p := pageReader{currentObject: objectBuffer{scanner: s}, scanResult: s.newScanResult(), onItem: item}
-	p.lexer.Buffer = input.FromReader(r)
+	p.in = input.FromReader(r)
 	var list metadata.List
 	switch f {
 	case JSON:
-		p.lexer.ScanList(&list, &p.scanResult, p.handleJSONItem)
+		p.json.ScanList(&p.in, &list, &p.scanResult, p.handleJSONItem)
 	case Protobuf:
-		protoscan.ScanList(&p.lexer.Buffer, &list, &p.scanResult, p.handleProtobufItem)
+		protoscan.ScanList(&p.in, &list, &p.scanResult, p.handleProtobufItem)
 	default:
 		return ListMeta{}, metav1.TypeMeta{}, ErrFormat
 	}
-	switch in := &p.lexer.Buffer; {
+	switch in := &p.in; {
 	case p.stoppedByCallback:
 		return ListMeta{}, metav1.TypeMeta{}, in.Err
 	case in.Err != nil:
@@ -62,32 +62,33 @@ func (s *Scanner) ListWithType(f Format, r io.Reader, item func(*Object, error) 
 
 // pageReader turns the scanned items of one list page into Objects.
 type pageReader struct {
-	lexer             jsonscan.Lexer // for protobuf, only the lexer's Buffer is used
+	in                input.Buffer
+	json              jsonscan.Scanner
 	scanResult        metadata.Fields
 	currentObject     objectBuffer
 	onItem            func(*Object, error) error
-	stoppedByCallback bool // true if lexer.Err came from onItem
+	stoppedByCallback bool // true if in.Err came from onItem
 }
 
 func (p *pageReader) handleJSONItem(object input.Range, t jsonscan.TypeMeta) {
-	p.requireName()
-	p.deliverItem(p.currentObject.borrowJSON(&p.lexer.Buffer, &p.scanResult, object, t))
+	p.requireName(&p.json.In)
+	p.deliverItem(p.currentObject.borrowJSON(&p.json.In, &p.scanResult, object, t))
 }
 
 func (p *pageReader) handleProtobufItem(apiVersion, kind, body []byte) {
-	p.requireName()
-	p.deliverItem(p.currentObject.borrowProtobuf(&p.lexer.Buffer, &p.scanResult, apiVersion, kind, body))
+	p.requireName(&p.in)
+	p.deliverItem(p.currentObject.borrowProtobuf(&p.in, &p.scanResult, apiVersion, kind, body))
 }
 
-func (p *pageReader) requireName() {
+func (p *pageReader) requireName(in *input.Buffer) {
 	if p.scanResult.Name.Empty() {
-		p.lexer.Reject(errMissingName)
+		in.Reject(errMissingName)
 	}
 }
 
 func (p *pageReader) deliverItem(o *Object, err error) {
 	if err := p.onItem(o, err); err != nil {
-		p.lexer.Err, p.stoppedByCallback = err, true
+		p.in.Err, p.stoppedByCallback = err, true
 	}
 	p.currentObject.invalidate()
 }

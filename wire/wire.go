@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"errors"
+
 	"sync"
 
 	"millrace/wire/internal/facet"
@@ -37,7 +39,7 @@ func NewScanner(facets ...Facet) *Scanner {
 	return s
 }
 
-// Scan reads one object in a single pass and does not retain raw. Protobuf must include the magic
+// Scan reads one object and does not retain raw. Protobuf must include the magic
 // number and envelope. An object without a name is accepted.
 //
 // Scan returns a *ScanError if decoding into metav1.PartialObjectMetadata would fail. The only
@@ -58,14 +60,19 @@ func (s *Scanner) Scan(f Format, raw []byte) (*Object, error) {
 	return borrowed.Own(), nil
 }
 
-// scan makes one pass over raw and returns an Object that points into raw.
+// scan returns an Object that points into raw.
 func (b *objectBuffer) scan(f Format, raw []byte) (*Object, error) {
-	l := jsonscan.NewLexer(raw)
-	in, m := &l.Buffer, b.scanner.newScanResult()
+	m := b.scanner.newScanResult()
 	switch f {
 	case JSON:
-		return b.borrowJSON(in, &m, l.ScanDocument(&m), jsonscan.TypeMeta{})
+		var s jsonscan.Scanner
+		object, err := s.ScanDocument(raw, &m)
+		if syntax, ok := errors.AsType[*jsonscan.SyntaxError](err); ok {
+			return nil, newSyntaxScanError(syntax)
+		}
+		return b.borrowJSON(&s.In, &m, object, jsonscan.TypeMeta{})
 	case Protobuf:
+		in := &input.Buffer{Data: raw}
 		e := protoscan.ScanEnveloped(in, &m, input.Span{To: len(raw)})
 		return b.borrowProtobuf(in, &m, in.Text(e.APIVersion), in.Text(e.Kind), in.Text(e.Body))
 	default:

@@ -176,7 +176,7 @@ func TestReadBufferShrinksAfterSmallFrames(t *testing.T) {
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
-		return len(r.lexer.Storage())
+		return len(r.in.Storage())
 	}
 	if n := next(); n < 1<<20 {
 		t.Fatalf("a buffer of %d bytes for a frame of 1 MiB", n)
@@ -201,7 +201,7 @@ func TestReadBufferShrinksWhenStreamPausesAfterBookmark(t *testing.T) {
 	if err != nil || event.Object.ResourceVersion() != "7" || string(event.Object.Bytes()) != `{"metadata":{"resourceVersion":"7"}}` {
 		t.Fatalf("got %v, %v, want the bookmark", event, err)
 	}
-	if n := len(r.lexer.Storage()); n != input.InitialSize {
+	if n := len(r.in.Storage()); n != input.InitialSize {
 		t.Errorf("the buffer has %d bytes, want %d", n, input.InitialSize)
 	}
 }
@@ -212,13 +212,13 @@ func TestReadBufferIsReusedForLargeFrames(t *testing.T) {
 	if _, err := r.Next(); err != nil {
 		t.Fatal(err)
 	}
-	store := unsafe.SliceData(r.lexer.Storage())
+	store := unsafe.SliceData(r.in.Storage())
 	for range 199 {
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if unsafe.SliceData(r.lexer.Storage()) != store {
+	if unsafe.SliceData(r.in.Storage()) != store {
 		t.Error("the buffer was reallocated")
 	}
 }

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/internal/base/fastjson"
+	"millrace/internal/base/jsoncursor"
 )
 
 // An httpError is the response to a request that is not a valid review.
@@ -61,7 +62,7 @@ func readBody(into *bytes.Buffer, from io.Reader) error {
 }
 
 func decodeReview[T any](body []byte, apiVersion, kind string, into *T, typeMeta *metav1.TypeMeta) error {
-	if !fastjson.Try(body, into, true) {
+	if !jsoncursor.Valid(body) || !fastjson.Try(body, into, true) {
 		*into = *new(T)
 		if err := json.Unmarshal(body, into); err != nil {
 			return badRequest("invalid review JSON: %v", err)

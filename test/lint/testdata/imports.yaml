@@ -20,8 +20,8 @@ wire: [internal/base/deepcopy, internal/base/fastjson, wire/internal/compress, w
 wire/internal/compress: []
 wire/internal/facet: [wire/internal/input]
 wire/internal/fieldpath: []
-wire/internal/input: []
-wire/internal/jsonscan: [wire/internal/facet, wire/internal/fieldpath, wire/internal/input, wire/internal/metadata]
+wire/internal/input: [internal/base/jsoncursor]
+wire/internal/jsonscan: [internal/base/jsoncursor, wire/internal/facet, wire/internal/fieldpath, wire/internal/input, wire/internal/metadata]
 wire/internal/metadata: [wire/internal/facet, wire/internal/input]
 wire/internal/protoscan: [wire/internal/facet, wire/internal/fieldpath, wire/internal/input, wire/internal/metadata]
 wire/internal/redecode: [internal/base/fastjson, wire/internal/jsonscan, wire/internal/protoscan]
@@ -56,7 +56,7 @@ internal/network/imagelookup: [internal/base/imageconfig, internal/network/egres
 internal/network/logins: []
 internal/network/plainhttp: []
 internal/controller/webhook: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/fastjson,
-  internal/base/pac, internal/base/velero, internal/controller/webhook/certificate, internal/engine/variables, test/simulation/apiserver, test/util/cputime,
+  internal/base/jsoncursor, internal/base/pac, internal/base/velero, internal/controller/webhook/certificate, internal/engine/variables, test/simulation/apiserver, test/util/cputime,
   test/util/race, test/util/require, test/util/testserver]
 internal/controller/webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
@@ -352,7 +352,8 @@ internal/base/deepcopy: [crds]
 internal/remote/dryrun: [crds, internal/api/validation, internal/base/collect, internal/engine/rejection, internal/engine/resolution, reconcile/call]
 internal/network/egress: [internal/network/plainhttp]
 internal/base/externalqueue: []
-internal/base/fastjson: []
+internal/base/fastjson: [internal/base/jsoncursor]
+internal/base/jsoncursor: []
 internal/controller/guard: [test/util/require]
 internal/base/hook: []
 internal/base/imageconfig: []

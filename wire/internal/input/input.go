@@ -1,5 +1,5 @@
-// Package input is the read buffer that the JSON and protobuf scanners share. It reads on demand,
-// even in the middle of a token, so each object is scanned exactly once.
+// Package input is the read buffer that the JSON and protobuf scanners share. It reads on demand, and
+// limits the size of a value.
 package input
 
 import (
@@ -8,6 +8,8 @@ import (
 	"io"
 	"strings"
 	"unsafe"
+
+	"millrace/internal/base/jsoncursor"
 )
 
 // Buffer holds the bytes being scanned, the scan position and the errors found so far.
@@ -85,7 +87,7 @@ func (b *Buffer) Text(s Span) []byte {
 	if !s.Escaped {
 		return b.Data[s.From:s.To]
 	}
-	b.unescapeBuf = AppendUnquoted(b.unescapeBuf[:0], b.Data[s.From:s.To])
+	b.unescapeBuf = b.AppendUnescaped(b.unescapeBuf[:0], s)
 	return b.unescapeBuf
 }
 
@@ -95,11 +97,19 @@ func (b *Buffer) Release() {
 	b.Pos = 0
 }
 
-// FailJSON stops the scan with a JSON syntax error, unless it has already stopped.
-func (b *Buffer) FailJSON(problem string) {
-	if b.Err == nil {
-		b.Err = &SyntaxError{Offset: b.Pos, Problem: problem}
+// AppendUnescaped appends the decoded contents of a JSON string.
+func (b *Buffer) AppendUnescaped(dst []byte, s Span) []byte {
+	return jsoncursor.AppendUnquoted(dst, b.Data[s.From-1:s.To+1])
+}
+
+// Read copies the bytes at Pos and moves past them. They stay in Data until Begin or Release.
+func (b *Buffer) Read(p []byte) (int, error) {
+	if !b.Ensure(b.Pos + 1) {
+		return 0, b.Err
 	}
+	n := copy(p, b.Data[b.Pos:])
+	b.Pos += n
+	return n, nil
 }
 
 // FailProtobuf stops the scan with a protobuf syntax error, unless it has already stopped.

@@ -113,15 +113,10 @@ type objectMember struct{ name, value []byte }
 
 // sortedMembers returns an object's members sorted by name. Of duplicate names, it keeps the last.
 func sortedMembers(object []byte) []objectMember {
-	l := NewLexer(object)
+	c := cursor{Data: object}
 	var members []objectMember
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		key := l.readKey()
-		name := l.Text(key)
-		if key.Escaped {
-			name = bytes.Clone(name)
-		}
-		members = append(members, objectMember{name, l.readRawValue()})
+	for name := range c.Members() {
+		members = append(members, objectMember{name, c.Value()})
 	}
 	slices.SortStableFunc(members, func(x, y objectMember) int { return bytes.Compare(x.name, y.name) })
 	return dropDuplicateNames(members)
@@ -139,10 +134,10 @@ func dropDuplicateNames(members []objectMember) []objectMember {
 }
 
 func splitArray(list []byte) [][]byte {
-	l := NewLexer(list)
+	c := cursor{Data: list}
 	var values [][]byte
-	for more := l.enterContainer('['); more; more = l.nextElement('[') {
-		values = append(values, l.readRawValue())
+	for range c.Items() {
+		values = append(values, c.Value())
 	}
 	return values
 }

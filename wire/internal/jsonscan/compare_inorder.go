@@ -13,7 +13,7 @@ func DifferInOrder(a, b []byte, ignored fieldpath.Ignored) (differ, decided bool
 	if !ok {
 		return false, false
 	}
-	w := inOrderComparer{a: cursor{data: a}, b: cursor{data: b}, ignoredPaths: ignored}
+	w := inOrderComparer{a: cursor{Data: a}, b: cursor{Data: b}, ignoredPaths: ignored}
 	result := w.compareObjects(all, 0, 1)
 	return result == resultDifferent, result != resultUndecided
 }
@@ -36,7 +36,7 @@ const (
 // compareValues compares the next value in a and b. It consumes both unless the result is
 // undecided.
 func (w *inOrderComparer) compareValues(activePaths fieldpath.Set, pathDepth, depth int) compareResult {
-	first, other := w.a.peek(), w.b.peek()
+	first, other := w.a.Peek(), w.b.Peek()
 	switch {
 	case w.skipIfEqual():
 		return resultSame
@@ -47,7 +47,7 @@ func (w *inOrderComparer) compareValues(activePaths fieldpath.Set, pathDepth, de
 	case first == '[' && other == '[':
 		return w.compareArrays(activePaths, pathDepth, depth+1)
 	}
-	a, b := w.a.readRawValue(), w.b.readRawValue()
+	a, b := w.a.Value(), w.b.Value()
 	if first == '"' && other == '"' && (needsUnescaping(a) || needsUnescaping(b)) {
 		return resultUndecided
 	}
@@ -57,14 +57,14 @@ func (w *inOrderComparer) compareValues(activePaths fieldpath.Set, pathDepth, de
 // skipIfEqual consumes the next value in a and b if the bytes of the value in a are a prefix of b.
 // For a number, it also checks that the number in b ends there, so that 1 does not match 12.
 func (w *inOrderComparer) skipIfEqual() bool {
-	from := w.a.pos
-	value := w.a.readRawValue()
-	to := w.b.pos + len(value)
-	if to > len(w.b.data) || !bytes.Equal(value, w.b.data[w.b.pos:to]) || isNumberByte(w.b.data[to-1]) && isNumberByte(w.b.data[to]) {
-		w.a.pos = from
+	from := w.a.Pos
+	value := w.a.Value()
+	to := w.b.Pos + len(value)
+	if to > len(w.b.Data) || !bytes.Equal(value, w.b.Data[w.b.Pos:to]) || isNumberByte(w.b.Data[to-1]) && isNumberByte(w.b.Data[to]) {
+		w.a.Pos = from
 		return false
 	}
-	w.b.pos = to
+	w.b.Pos = to
 	return true
 }
 
@@ -73,21 +73,32 @@ func isNumberByte(c byte) bool {
 }
 
 // needsUnescaping reports whether a quoted string has escapes or non-ASCII bytes.
-func needsUnescaping(value []byte) bool { return indexQuoteOrEscape(value, 1) < len(value)-1 }
+func needsUnescaping(value []byte) bool {
+	c := cursor{Data: value}
+	_, isPlain := c.Quoted()
+	return !isPlain
+}
+
+// skipItems skips an array's remaining items. more is false if the array has already ended.
+func skipItems(c *cursor, more bool) {
+	for ; more; more = c.Next() {
+		c.Value()
+	}
+}
 
 func (w *inOrderComparer) compareArrays(activePaths fieldpath.Set, pathDepth, depth int) compareResult {
 	result := resultSame
-	a, b := w.a.enterContainer(), w.b.enterContainer()
+	a, b := w.a.Enter(), w.b.Enter()
 	for a && b && result == resultSame {
 		if result = w.compareValues(activePaths, pathDepth, depth); result != resultUndecided {
-			a, b = w.a.nextElement(), w.b.nextElement()
+			a, b = w.a.Next(), w.b.Next()
 		}
 	}
 	if result == resultUndecided || !a && !b {
 		return result
 	}
-	w.a.skipElements(a)
-	w.b.skipElements(b)
+	skipItems(&w.a, a)
+	skipItems(&w.b, b)
 	return resultDifferent
 }
 
@@ -95,12 +106,12 @@ func (w *inOrderComparer) compareArrays(activePaths fieldpath.Set, pathDepth, de
 // because a key may be duplicated, and then only its last value counts.
 func (w *inOrderComparer) compareObjects(activePaths fieldpath.Set, pathDepth, depth int) compareResult {
 	var differing []byte // name of the first member that differs
-	a, b := w.a.enterContainer(), w.b.enterContainer()
+	a, b := w.a.Enter(), w.b.Enter()
 	for {
-		name, rest, isPlain := w.nextUnignoredName(&w.a, a, activePaths, pathDepth)
-		other, _, otherIsPlain := w.nextUnignoredName(&w.b, b, activePaths, pathDepth)
+		name, rest := w.nextUnignoredName(&w.a, a, activePaths, pathDepth)
+		other, _ := w.nextUnignoredName(&w.b, b, activePaths, pathDepth)
 		switch {
-		case !isPlain || !otherIsPlain || (name == nil) != (other == nil) || !bytes.Equal(name, other):
+		case (name == nil) != (other == nil) || !bytes.Equal(name, other):
 			return resultUndecided
 		case name == nil && differing == nil:
 			return resultSame
@@ -117,26 +128,22 @@ func (w *inOrderComparer) compareObjects(activePaths fieldpath.Set, pathDepth, d
 		case bytes.Equal(name, differing):
 			return resultUndecided
 		default:
-			w.a.readRawValue()
-			w.b.readRawValue()
+			w.a.Value()
+			w.b.Value()
 		}
-		a, b = w.a.nextElement(), w.b.nextElement()
+		a, b = w.a.Next(), w.b.Next()
 	}
 }
 
 // nextUnignoredName skips ignored members and returns the next member's name, or nil at the end.
-// isPlain is false if a name has escapes or non-ASCII bytes, and so cannot be compared directly.
-func (w *inOrderComparer) nextUnignoredName(c *cursor, more bool, activePaths fieldpath.Set, pathDepth int) (name []byte, rest fieldpath.Set, isPlain bool) {
-	for ; more; more = c.nextElement() {
-		name, isPlain = c.readName()
-		if !isPlain {
-			return nil, 0, false
-		}
+func (w *inOrderComparer) nextUnignoredName(c *cursor, more bool, activePaths fieldpath.Set, pathDepth int) (name []byte, rest fieldpath.Set) {
+	for ; more; more = c.Next() {
+		name = c.Name()
 		rest, ends := w.ignoredPaths.Descend(activePaths, pathDepth, name)
 		if !ends {
-			return name, rest, true
+			return name, rest
 		}
-		c.readRawValue()
+		c.Value()
 	}
-	return nil, 0, true
+	return nil, 0
 }

@@ -9,7 +9,7 @@ import (
 
 // Cutter finds the bytes to remove when stripping fields. It can be reused.
 type Cutter struct {
-	Lexer
+	cursor
 
 	paths              fieldpath.List
 	removedRanges      []input.Range // sorted and disjoint
@@ -19,26 +19,26 @@ type Cutter struct {
 // Find returns the byte ranges of the fields at paths, valid until the next call. If metadataAt is
 // not zero, only the metadata value at that offset is searched. managedFields is the byte range of
 // metadata.managedFields, if known, which avoids scanning it again.
-func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managedFields input.Range) ([]input.Range, error) {
-	*c = Cutter{Lexer: NewLexer(data), paths: paths, removedRanges: input.Reuse(c.removedRanges), managedFieldsRange: managedFields}
+func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managedFields input.Range) []input.Range {
+	*c = Cutter{cursor: cursor{Data: data}, paths: paths, removedRanges: input.Reuse(c.removedRanges), managedFieldsRange: managedFields}
 	pathDepth := 0
 	if metadataAt > 0 {
 		c.Pos, pathDepth = metadataAt, 1
 	}
 	c.findRemovalsInValue(fieldpath.FirstN(len(paths)), pathDepth)
-	return c.removedRanges, c.Err
+	return c.removedRanges
 }
 
 func (c *Cutter) findRemovalsInValue(activePaths fieldpath.Set, pathDepth int) {
-	switch c.peek() {
+	switch c.Peek() {
 	case '{':
 		c.findRemovalsInObject(activePaths, pathDepth)
 	case '[':
-		for more := c.enterContainer('['); more; more = c.nextElement('[') {
+		for range c.Items() {
 			c.findRemovalsInValue(activePaths, pathDepth)
 		}
 	default:
-		c.skipValue()
+		c.Value()
 	}
 }
 
@@ -47,14 +47,14 @@ func (c *Cutter) findRemovalsInValue(activePaths fieldpath.Set, pathDepth int) {
 func (c *Cutter) findRemovalsInObject(activePaths fieldpath.Set, pathDepth int) {
 	keptEarlier := false
 	comma := 0 // offset of the comma before the current member
-	for more := c.enterContainer('{'); more; {
-		c.peek()
+	for more := c.Enter(); more; {
+		c.Peek()
 		from := c.Pos
 		remove := c.findRemovalsInMember(activePaths, pathDepth)
 		to, nextComma := c.Pos, 0
-		if more = c.nextElement('{'); more {
+		if more = c.Next(); more {
 			nextComma = c.Pos - 1
-			c.peek()
+			c.Peek()
 		}
 		switch {
 		case !remove:
@@ -72,14 +72,14 @@ func (c *Cutter) findRemovalsInObject(activePaths fieldpath.Set, pathDepth int) 
 
 // findRemovalsInMember consumes one member and reports whether to remove it.
 func (c *Cutter) findRemovalsInMember(activePaths fieldpath.Set, pathDepth int) bool {
-	rest, remove := c.paths.Descend(activePaths, pathDepth, c.Text(c.readKey()))
+	rest, remove := c.paths.Descend(activePaths, pathDepth, c.Name())
 	switch {
 	case !remove && rest != 0:
 		c.findRemovalsInValue(rest, pathDepth+1)
-	case c.peek() != 0 && c.Pos == c.managedFieldsRange.From:
+	case c.Peek() != 0 && c.Pos == c.managedFieldsRange.From:
 		c.Pos = c.managedFieldsRange.To
 	default:
-		c.skipValue()
+		c.Value()
 	}
 	return remove
 }

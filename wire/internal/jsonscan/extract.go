@@ -1,69 +1,70 @@
 package jsonscan
 
 import (
+	"millrace/internal/base/jsoncursor"
 	"millrace/wire/internal/facet"
 	"millrace/wire/internal/input"
 )
 
 // extractFromValue consumes one JSON value and extracts the fields whose paths pass through n.
-func (l *Lexer) extractFromValue(facets *facet.Collector, n *facet.Node) {
-	switch c := l.peek(); {
+func (s *Scanner) extractFromValue(facets *facet.Collector, n *facet.Node) {
+	switch c := s.Peek(); {
 	case c == '{' && len(n.Members) > 0:
-		l.extractFromObject(facets, n)
+		s.extractFromObject(facets, n)
 	case c == '[' && (n.EveryItem != nil || len(n.Items)+len(n.CountFacets) > 0):
-		l.extractFromArray(facets, n)
+		s.extractFromArray(facets, n)
 	case len(n.ValueFacets) == 0 || c == '{' || c == '[':
-		l.skipValue()
+		s.Value()
 	case c == '"':
-		facets.Add(n.ValueFacets, facet.Value{Text: l.readString()})
+		facets.Add(n.ValueFacets, facet.Value{Text: s.readString()})
 	default:
-		from := l.Pos
-		if l.skipScalar(); c != 'n' {
-			facets.Add(n.ValueFacets, facet.Value{Text: input.Span{From: from, To: l.Pos}})
+		from := s.Pos
+		if s.Value(); c != 'n' {
+			facets.Add(n.ValueFacets, facet.Value{Text: input.Span{From: from, To: s.Pos}})
 		}
 	}
 }
 
-func (l *Lexer) extractFromObject(facets *facet.Collector, n *facet.Node) {
+func (s *Scanner) extractFromObject(facets *facet.Collector, n *facet.Node) {
 	outerValueCount := facets.Len()
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		l.extractFromMember(facets, n.Member(l.Text(l.readKey())), outerValueCount)
+	for name := range s.Members() {
+		s.extractFromMember(facets, n.Member(name), outerValueCount)
 	}
 }
 
 // extractFromMember extracts facets from the value of an object member. If the member's key is a
 // duplicate, they replace the facets from its earlier value.
-func (l *Lexer) extractFromMember(facets *facet.Collector, n *facet.Node, outerValueCount int) {
+func (s *Scanner) extractFromMember(facets *facet.Collector, n *facet.Node, outerValueCount int) {
 	if n == nil {
-		l.skipValue()
+		s.Value()
 		return
 	}
 	facets.Discard(n, outerValueCount)
-	l.extractFromValue(facets, n)
+	s.extractFromValue(facets, n)
 }
 
-// rescanToExtract rereads the value between offset from and l.Pos, to extract the facets under n.
-func (l *Lexer) rescanToExtract(facets *facet.Collector, n *facet.Node, from int) {
-	if n == nil || l.Err != nil {
+// rescanToExtract rereads the value between offset from and s.Pos, to extract the facets under n.
+func (s *Scanner) rescanToExtract(facets *facet.Collector, n *facet.Node, from int) {
+	if n == nil {
 		return
 	}
-	to := l.Pos
-	l.Pos = from
-	l.extractFromMember(facets, n, 0)
-	l.Pos = to
+	to := s.Pos
+	s.Pos = from
+	s.extractFromMember(facets, n, 0)
+	s.Pos = to
 }
 
-func (l *Lexer) extractFromArray(facets *facet.Collector, n *facet.Node) {
+func (s *Scanner) extractFromArray(facets *facet.Collector, n *facet.Node) {
 	items, matched := 0, make([]bool, len(n.Items))
-	for more := l.enterContainer('['); more; more = l.nextElement('[') {
+	for range s.Items() {
 		items++
 		switch {
 		case len(n.Items) > 0:
-			l.extractFromItem(facets, n, matched)
+			s.extractFromItem(facets, n, matched)
 		case n.EveryItem != nil:
-			l.extractFromValue(facets, n.EveryItem)
+			s.extractFromValue(facets, n.EveryItem)
 		default:
-			l.skipValue()
+			s.Value()
 		}
 	}
 	facets.Add(n.CountFacets, facet.Value{Type: facet.TypeInt64, Number: int64(items)})
@@ -71,41 +72,40 @@ func (l *Lexer) extractFromArray(facets *facet.Collector, n *facet.Node) {
 
 // extractFromItem extracts facets from a list item. It first scans the whole item to evaluate the
 // [name=value] selectors, because the selector's field may come after the field to extract.
-func (l *Lexer) extractFromItem(facets *facet.Collector, n *facet.Node, selectorMatched []bool) {
-	l.peek()
-	from := l.Pos
-	l.skipValue()
-	to := l.Pos
+func (s *Scanner) extractFromItem(facets *facet.Collector, n *facet.Node, selectorMatched []bool) {
+	s.Peek()
+	from := s.Pos
+	s.Value()
+	to := s.Pos
 	for i, e := range n.Items {
-		if l.Err == nil && !selectorMatched[i] && hasMemberWithValue(l.Data[from:to], e.Name, e.Value) {
+		if !selectorMatched[i] && hasMemberWithValue(s.Data[from:to], e.Name, e.Value) {
 			selectorMatched[i] = true
-			l.Pos = from
-			l.extractFromValue(facets, e.Child)
+			s.Pos = from
+			s.extractFromValue(facets, e.Child)
 		}
 	}
-	if n.EveryItem != nil && l.Err == nil {
-		l.Pos = from
-		l.extractFromValue(facets, n.EveryItem)
+	if n.EveryItem != nil {
+		s.Pos = from
+		s.extractFromValue(facets, n.EveryItem)
 	}
-	l.Pos = to
+	s.Pos = to
 }
 
 // hasMemberWithValue reports whether object has a scalar member with the given name and value.
 func hasMemberWithValue(object []byte, name, value string) bool {
-	l := NewLexer(object)
+	c := cursor{Data: object}
 	found := false
-	if l.peek() != '{' {
+	if c.Peek() != '{' {
 		return false
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		matches := string(l.Text(l.readKey())) == name
-		inner := l.readRawValue()
+	for member := range c.Members() {
+		inner := c.Value()
 		switch {
-		case !matches:
+		case string(member) != name:
 		case inner[0] == '"':
 			found = string(unquote(inner)) == value
 		default:
-			found = string(inner) == value && inner[0] != 'n' && !isOpenBracket(inner[0])
+			found = string(inner) == value && inner[0] != 'n' && !jsoncursor.IsOpenBracket(inner[0])
 		}
 	}
 	return found

@@ -1,77 +1,72 @@
-// Package jsonscan reads Kubernetes objects in JSON without decoding them. In one pass, a Lexer
-// validates the syntax and extracts the metadata and any requested fields (facets). Cutter,
-// Annotation and the comparison functions work on objects that a Lexer has already validated.
+// Package jsonscan reads Kubernetes objects in JSON without decoding them. The standard library validates
+// each object (stream.go), and a Scanner then extracts its metadata and any requested fields (facets).
+// Cutter, Annotation and the comparison functions also need valid JSON.
 package jsonscan
 
 import (
-	"bytes"
-	"errors"
+	"fmt"
 
+	"millrace/internal/base/jsoncursor"
 	"millrace/wire/internal/input"
 	"millrace/wire/internal/metadata"
 )
 
-var errTrailingBytes = errors.New("unexpected data after the JSON object")
+// Scanner walks one valid JSON value, and records positions instead of copying strings.
+type Scanner struct {
+	cursor
 
-// ScanDocument scans input that holds exactly one object, and returns the object's range.
-func (l *Lexer) ScanDocument(m *metadata.Fields) input.Range {
-	object := l.scanObjectRange(m)
-	if l.Err == nil && !isWhitespace(l.Data[object.To:]) {
-		l.Err = errTrailingBytes
-	}
-	return object
+	// In has the same Data as the cursor. It resolves the recorded positions, and holds the first field of the wrong type.
+	In input.Buffer
 }
 
-// BeginEvent moves to the next watch event. It returns false if the input ends or fails.
-func (l *Lexer) BeginEvent() bool {
-	if l.peek(); l.Err != nil {
-		return false
-	}
-	l.Begin()
-	l.depth = 0
-	return true
+type cursor = jsoncursor.Cursor
+
+func (s *Scanner) begin(value []byte) {
+	s.cursor = cursor{Data: value}
+	s.In.Data, s.In.Pos = value, 0
+	s.In.Begin()
 }
 
-// ScanEvent scans one watch event. It fills m from the event's object.
-func (l *Lexer) ScanEvent(m *metadata.Fields) (eventType input.Span, object input.Range) {
+// ScanDocument fills m from data, which must hold exactly one object, and returns the object's range. The only error is a *SyntaxError.
+func (s *Scanner) ScanDocument(data []byte, m *metadata.Fields) (input.Range, error) {
+	if !jsoncursor.Valid(data) {
+		return input.Range{}, documentError(data)
+	}
+	s.begin(data)
+	return s.scanObjectRange(m), nil
+}
+
+// ScanEvent scans a watch event that Stream.NextEvent returned. It fills m from the event's object.
+func (s *Scanner) ScanEvent(event []byte, m *metadata.Fields) (eventType input.Span, object input.Range) {
+	s.begin(event)
 	m.Reset()
-	if !l.expectBracket('{', "an object with type and object") {
+	if !s.expectBracket('{', "an object with type and object") {
 		return eventType, object
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		switch string(l.Text(l.readKey())) {
+	for name := range s.Members() {
+		switch string(name) {
 		case "type":
-			l.readStringField(&eventType)
+			s.readStringField(&eventType)
 		case "object":
-			object = l.scanObjectRange(m)
+			object = s.scanObjectRange(m)
 		default:
-			l.skipValue()
+			s.Value()
 		}
 	}
 	return eventType, object
 }
 
-// SkipLine moves past the next newline, which is the end of the current watch event. The API server
-// ends each event with a newline, and a JSON string cannot contain one.
-func (l *Lexer) SkipLine() {
-	for {
-		if i := bytes.IndexByte(l.Data[l.Pos:], '\n'); i >= 0 {
-			l.Pos += i + 1
-			return
-		}
-		l.Pos = len(l.Data)
-		l.Begin()
-		if !l.Fill() {
-			return
-		}
+func (s *Scanner) scanObjectRange(m *metadata.Fields) input.Range {
+	s.Peek()
+	from := s.Pos
+	s.scanObject(m)
+	return input.Range{From: from, To: s.Pos}
+}
+
+// rejectWrongType skips a value of the wrong type and marks the current object invalid.
+func (s *Scanner) rejectWrongType(expectedType string) {
+	if s.In.Invalid == nil { // Only the first error is kept, so do not format later ones.
+		s.In.Invalid = fmt.Errorf("byte %d: want %s", s.Pos, expectedType)
 	}
+	s.Value()
 }
-
-func (l *Lexer) scanObjectRange(m *metadata.Fields) input.Range {
-	l.peek()
-	from := l.Pos
-	l.scanObject(m)
-	return input.Range{From: from, To: l.Pos}
-}
-
-func isWhitespace(b []byte) bool { return len(bytes.TrimLeft(b, " \t\r\n")) == 0 }

@@ -1,6 +1,7 @@
 package jsonscan
 
 import (
+	"errors"
 	"testing"
 
 	"millrace/wire/internal/metadata"
@@ -16,10 +17,14 @@ func TestScanDocumentSeparatesSyntaxAndTypeErrors(t *testing.T) {
 		{json: `{"metadata":{"name":"web"},"spec":[}`, syntax: true},
 	} {
 		var m metadata.Fields
-		l := NewLexer([]byte(c.json))
-		l.ScanDocument(&m)
-		if name := string(l.Text(m.Name)); name != "web" || (l.Err != nil) != c.syntax || (l.Invalid != nil) != c.invalid {
-			t.Errorf("%s: name %q, Err %v, Invalid %v", c.json, name, l.Err, l.Invalid)
+		var s Scanner
+		_, err := s.ScanDocument([]byte(c.json), &m)
+		name := string(s.In.Text(m.Name))
+		if syntax, ok := errors.AsType[*SyntaxError](err); ok {
+			name = syntax.Identity.Name
+		}
+		if name != "web" || (err != nil) != c.syntax || (s.In.Invalid != nil) != c.invalid {
+			t.Errorf("%s: name %q, error %v, Invalid %v", c.json, name, err, s.In.Invalid)
 		}
 	}
 }

@@ -1,77 +1,92 @@
 package jsonscan
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
+	"errors"
 	"fmt"
 	"strings"
 
+	"millrace/internal/base/jsoncursor"
 	"millrace/wire/internal/input"
 	"millrace/wire/internal/metadata"
 )
 
-// ScanList scans one page of a list. For each item it fills m and calls onItem, which
-// may set l.Err to stop the scan.
-func (l *Lexer) ScanList(list *metadata.List, m *metadata.Fields, onItem func(object input.Range, t TypeMeta)) {
-	if !l.expectBracket('{', "a list") {
-		return
+// ScanList scans one page of a list from in, and leaves any error in in.Err. For each item it fills m and calls onItem, which
+// may set in.Err to stop the scan.
+func (s *Scanner) ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fields, onItem func(object input.Range, t TypeMeta)) {
+	d := jsontext.NewDecoder(in, jsoncursor.Lenient())
+	err := readList(d, list, func(item []byte, t TypeMeta) error {
+		in.Release()
+		s.begin(item)
+		onItem(s.scanObjectRange(m), t)
+		return in.Err
+	})
+	if err != nil && in.Err == nil {
+		in.Err = syntaxError(err)
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		switch string(l.Text(l.readKey())) {
+}
+
+func readList(d *jsontext.Decoder, list *metadata.List, onItem func([]byte, TypeMeta) error) error {
+	if token, err := d.ReadToken(); err != nil || token.Kind() != '{' {
+		return cmp.Or(err, errors.New("want a list"))
+	}
+	for {
+		name, err := d.ReadToken()
+		if err != nil || name.Kind() == '}' {
+			return err
+		}
+		switch name.String() {
 		case "kind":
-			l.copyStringField(&list.Kind)
+			err = jsonv2.UnmarshalDecode(d, &list.Kind)
 		case "apiVersion":
-			l.copyStringField(&list.APIVersion)
+			err = jsonv2.UnmarshalDecode(d, &list.APIVersion)
 		case "metadata":
-			l.scanListMeta(list)
+			err = readListMeta(d, list)
 		case "items":
-			l.scanItems(list, m, onItem)
+			list.HasItems = true
+			err = readItems(d, itemTypeMeta(list.Kind, list.APIVersion), onItem)
 		default:
-			l.skipValue()
+			err = d.SkipValue()
+		}
+		if err != nil {
+			return err
 		}
 	}
 }
 
-// copyStringField reads a string into dst. It copies the bytes, because the next list item
-// overwrites the read buffer.
-func (l *Lexer) copyStringField(dst *string) {
-	var s input.Span
-	if l.readStringField(&s); l.Err == nil && s.To > 0 {
-		*dst = string(l.Text(s))
+func readListMeta(d *jsontext.Decoder, list *metadata.List) error {
+	var meta struct {
+		ResourceVersion    string `json:"resourceVersion"`
+		Continue           string `json:"continue"`
+		RemainingItemCount int64  `json:"remainingItemCount"`
 	}
+	err := jsonv2.UnmarshalDecode(d, &meta)
+	list.ResourceVersion, list.Continue, list.RemainingItemCount = meta.ResourceVersion, meta.Continue, meta.RemainingItemCount
+	return err
 }
 
-func (l *Lexer) scanListMeta(list *metadata.List) {
-	if l.consumeIfNull() || !l.expectBracket('{', "an object for metadata") {
-		return
+func readItems(d *jsontext.Decoder, t TypeMeta, onItem func([]byte, TypeMeta) error) error {
+	token, err := d.ReadToken()
+	if err != nil || token.Kind() == 'n' {
+		return err
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		switch string(l.Text(l.readKey())) {
-		case "resourceVersion":
-			l.copyStringField(&list.ResourceVersion)
-		case "continue":
-			l.copyStringField(&list.Continue)
-		case "remainingItemCount":
-			l.readIntField(&list.RemainingItemCount)
-		default:
-			l.skipValue()
+	if token.Kind() != '[' {
+		return errors.New("want a list for items")
+	}
+	for d.PeekKind() != ']' {
+		item, err := d.ReadValue()
+		if err == nil {
+			err = onItem(item, t)
+		}
+		if err != nil {
+			return err
 		}
 	}
-}
-
-func (l *Lexer) scanItems(list *metadata.List, m *metadata.Fields, onItem func(input.Range, TypeMeta)) {
-	list.HasItems = true
-	if l.consumeIfNull() || !l.expectBracket('[', "a list for items") {
-		return
-	}
-	listInvalid := l.Invalid // Restored below, so that an invalid item does not invalidate the list.
-	t := itemTypeMeta(list.Kind, list.APIVersion)
-	for more := l.enterContainer('['); more; more = l.nextElement('[') {
-		l.Release()
-		l.Begin()
-		if object := l.scanObjectRange(m); l.Err == nil {
-			onItem(object, t)
-		}
-	}
-	l.Invalid = listInvalid
+	_, err = d.ReadToken()
+	return err
 }
 
 // TypeMeta holds the JSON-encoded kind and apiVersion to add to list items. The server omits them
@@ -120,7 +135,7 @@ func (t TypeMeta) AppendPrefix(dst []byte, m *metadata.Fields, object []byte) []
 	if lacksVersion {
 		dst = append(dst, t.apiVersion...)
 	}
-	if isWhitespace(object[1 : len(object)-1]) {
+	if len(bytes.TrimLeft(object[1:len(object)-1], whitespace)) == 0 {
 		dst = dst[:len(dst)-1] // Drop the trailing comma in an empty object.
 	}
 	return dst

@@ -9,194 +9,193 @@ import (
 // scanObject fills m from one API object. It follows the standard decoder for
 // PartialObjectMetadata. The last duplicate key wins, except that duplicate maps and owners merge.
 // A null leaves a string unchanged and empties a map. A field of the wrong type is an error.
-func (l *Lexer) scanObject(m *metadata.Fields) {
+func (s *Scanner) scanObject(m *metadata.Fields) {
 	m.Reset()
-	if !l.expectBracket('{', "an object") {
+	if !s.expectBracket('{', "an object") {
 		return
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		key := l.Text(l.readKey())
-		node, from := m.Facets.Tree.Member(key), l.Pos
+	for key := range s.Members() {
+		node, from := m.Facets.Tree.Member(key), s.Pos
 		switch string(key) {
 		case "metadata":
-			l.scanMetadata(m)
+			s.scanMetadata(m)
 		case "kind":
-			l.readStringField(&m.Kind)
+			s.readStringField(&m.Kind)
 		case "apiVersion":
-			l.readStringField(&m.APIVersion)
+			s.readStringField(&m.APIVersion)
 		default:
-			l.extractFromMember(&m.Facets, node, 0)
+			s.extractFromMember(&m.Facets, node, 0)
 			continue
 		}
-		l.rescanToExtract(&m.Facets, node, from)
+		s.rescanToExtract(&m.Facets, node, from)
 	}
 }
 
-func (l *Lexer) scanMetadata(m *metadata.Fields) {
-	if l.consumeIfNull() || !l.expectBracket('{', "an object for metadata") {
+func (s *Scanner) scanMetadata(m *metadata.Fields) {
+	if s.Null() || !s.expectBracket('{', "an object for metadata") {
 		return
 	}
-	m.From = l.Pos
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		l.scanMetadataField(m, l.readKey())
+	m.From = s.Pos
+	for key := range s.Members() {
+		s.scanMetadataField(m, key)
 	}
-	m.To = l.Pos
+	m.To = s.Pos
 	if m.Occurrences++; m.Occurrences > 1 {
 		m.From, m.To = 0, 0
 	}
 }
 
 // scanMetadataField reads one ObjectMeta field. Fields that m does not store are only type-checked.
-func (l *Lexer) scanMetadataField(m *metadata.Fields, key input.Span) {
+func (s *Scanner) scanMetadataField(m *metadata.Fields, key []byte) {
 	var unused input.Span
 	var number int64
 	var flag bool
-	switch string(l.Text(key)) {
+	switch string(key) {
 	case "name":
-		l.readStringField(&m.Name)
+		s.readStringField(&m.Name)
 	case "namespace":
-		l.readStringField(&m.Namespace)
+		s.readStringField(&m.Namespace)
 	case "generateName", "selfLink":
-		l.readStringField(&unused)
+		s.readStringField(&unused)
 	case "uid":
-		l.readStringField(&m.UID)
+		s.readStringField(&m.UID)
 	case "resourceVersion":
-		l.readStringField(&m.ResourceVersion)
+		s.readStringField(&m.ResourceVersion)
 	case "generation":
-		l.readIntField(&m.Generation)
+		s.readIntField(&m.Generation)
 	case "creationTimestamp":
-		l.readTimeField(&flag)
+		s.readTimeField(&flag)
 	case "deletionTimestamp":
-		l.readTimeField(&m.Deleting)
+		s.readTimeField(&m.Deleting)
 	case "deletionGracePeriodSeconds":
-		l.readIntField(&number)
+		s.readIntField(&number)
 	case "labels":
-		l.scanLabels(m)
+		s.scanLabels(m)
 	case "annotations":
-		l.checkAnnotations()
+		s.checkAnnotations()
 	case "ownerReferences":
-		l.scanOwners(m)
+		s.scanOwners(m)
 	case "finalizers":
-		l.checkFinalizers()
+		s.checkFinalizers()
 	case "managedFields":
-		l.peek()
-		m.ManagedFields.From = l.Pos
-		l.checkManagedFields()
-		m.ManagedFields.To = l.Pos
+		s.Peek()
+		m.ManagedFields.From = s.Pos
+		s.checkManagedFields()
+		m.ManagedFields.To = s.Pos
 	default:
-		l.skipValue()
+		s.Value()
 	}
 }
 
-func (l *Lexer) scanLabels(m *metadata.Fields) {
-	if l.consumeIfNull() {
+func (s *Scanner) scanLabels(m *metadata.Fields) {
+	if s.Null() {
 		m.Labels = m.Labels[:0]
 		return
 	}
-	if !l.expectBracket('{', "an object for labels") {
+	if !s.expectBracket('{', "an object for labels") {
 		return
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		label := metadata.MapEntry{Key: l.readKey()}
-		l.readStringField(&label.Value)
+	for more := s.Enter(); more; more = s.Next() {
+		label := metadata.MapEntry{Key: s.readString()}
+		s.Colon()
+		s.readStringField(&label.Value)
 		m.Labels = append(m.Labels, label)
 	}
 }
 
-func (l *Lexer) checkAnnotations() {
-	if l.consumeIfNull() || !l.expectBracket('{', "an object for annotations") {
+func (s *Scanner) checkAnnotations() {
+	if s.Null() || !s.expectBracket('{', "an object for annotations") {
 		return
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
+	for range s.Members() {
 		var unused input.Span
-		l.readKey()
-		l.readStringField(&unused)
+		s.readStringField(&unused)
 	}
 }
 
-func (l *Lexer) checkFinalizers() {
-	if l.consumeIfNull() || !l.expectBracket('[', "a list for finalizers") {
+func (s *Scanner) checkFinalizers() {
+	if s.Null() || !s.expectBracket('[', "a list for finalizers") {
 		return
 	}
-	for more := l.enterContainer('['); more; more = l.nextElement('[') {
+	for range s.Items() {
 		var unused input.Span
-		l.readStringField(&unused)
+		s.readStringField(&unused)
 	}
 }
 
-func (l *Lexer) scanOwners(m *metadata.Fields) {
-	if l.consumeIfNull() {
+func (s *Scanner) scanOwners(m *metadata.Fields) {
+	if s.Null() {
 		m.ClearOwners()
 		return
 	}
-	if !l.expectBracket('[', "a list for ownerReferences") {
+	if !s.expectBracket('[', "a list for ownerReferences") {
 		return
 	}
 	n := 0
-	for more := l.enterContainer('['); more; more = l.nextElement('[') {
+	for range s.Items() {
 		if n == metadata.MaxOwners {
-			l.Reject(metadata.ErrManyOwners)
-			l.skipValue()
+			s.In.Reject(metadata.ErrManyOwners)
+			s.Value()
 			continue
 		}
 		if n++; n > len(m.Owners) {
 			m.GrowOwners()
 		}
-		l.scanOwner(&m.Owners[n-1])
+		s.scanOwner(&m.Owners[n-1])
 	}
 	if m.Owners = m.Owners[:n]; n == 0 {
 		m.ClearOwners()
 	}
 }
 
-func (l *Lexer) scanOwner(o *metadata.OwnerReference) {
-	if l.consumeIfNull() || !l.expectBracket('{', "an object for an owner") {
+func (s *Scanner) scanOwner(o *metadata.OwnerReference) {
+	if s.Null() || !s.expectBracket('{', "an object for an owner") {
 		return
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
+	for name := range s.Members() {
 		var flag bool
-		switch string(l.Text(l.readKey())) {
+		switch string(name) {
 		case "apiVersion":
-			l.readStringField(&o.APIVersion)
+			s.readStringField(&o.APIVersion)
 		case "kind":
-			l.readStringField(&o.Kind)
+			s.readStringField(&o.Kind)
 		case "name":
-			l.readStringField(&o.Name)
+			s.readStringField(&o.Name)
 		case "uid":
-			l.readStringField(&o.UID)
+			s.readStringField(&o.UID)
 		case "controller":
-			l.readBoolField(&o.Controller)
+			s.readBoolField(&o.Controller)
 		case "blockOwnerDeletion":
-			l.readBoolField(&flag)
+			s.readBoolField(&flag)
 		default:
-			l.skipValue()
+			s.Value()
 		}
 	}
 }
 
-func (l *Lexer) checkManagedFields() {
-	if l.consumeIfNull() || !l.expectBracket('[', "a list for managedFields") {
+func (s *Scanner) checkManagedFields() {
+	if s.Null() || !s.expectBracket('[', "a list for managedFields") {
 		return
 	}
-	for more := l.enterContainer('['); more; more = l.nextElement('[') {
-		l.checkManagedFieldsEntry()
+	for range s.Items() {
+		s.checkManagedFieldsEntry()
 	}
 }
 
-func (l *Lexer) checkManagedFieldsEntry() {
-	if l.consumeIfNull() || !l.expectBracket('{', "an object for a manager") {
+func (s *Scanner) checkManagedFieldsEntry() {
+	if s.Null() || !s.expectBracket('{', "an object for a manager") {
 		return
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
+	for name := range s.Members() {
 		var unused input.Span
 		var flag bool
-		switch string(l.Text(l.readKey())) {
+		switch string(name) {
 		case "manager", "operation", "apiVersion", "fieldsType", "subresource":
-			l.readStringField(&unused)
+			s.readStringField(&unused)
 		case "time":
-			l.readTimeField(&flag)
+			s.readTimeField(&flag)
 		default:
-			l.skipValue()
+			s.Value()
 		}
 	}
 }
@@ -213,17 +212,16 @@ func Annotation(object []byte, key string) (string, bool) {
 // lookupPath returns the JSON value at path p. The last duplicate key wins. Arrays are not
 // searched.
 func lookupPath(data []byte, p fieldpath.Path) (value []byte, ok bool) {
-	l := NewLexer(data)
+	c := cursor{Data: data}
 	if len(p) == 0 {
 		return data, true
 	}
-	if l.peek() != '{' {
+	if c.Peek() != '{' {
 		return nil, false
 	}
-	for more := l.enterContainer('{'); more; more = l.nextElement('{') {
-		matches := string(l.Text(l.readKey())) == p[0]
-		inner := l.readRawValue()
-		if !matches {
+	for name := range c.Members() {
+		inner := c.Value()
+		if string(name) != p[0] {
 			continue
 		}
 		if v, found := lookupPath(inner, p[1:]); found {

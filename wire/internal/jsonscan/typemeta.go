@@ -3,18 +3,18 @@ package jsonscan
 // Type returns the apiVersion and kind of a scanned object, or nil for one that it lacks. It stops as soon as it has
 // both, which the API server puts at the start.
 func Type(object []byte) (apiVersion, kind []byte) {
-	l := NewLexer(object)
-	if l.peek() != '{' {
+	c := cursor{Data: object}
+	if c.Peek() != '{' {
 		return nil, nil
 	}
-	for more := l.enterContainer('{'); more && (apiVersion == nil || kind == nil); more = l.nextElement('{') {
-		switch string(l.Text(l.readKey())) {
+	for more := c.Enter(); more && (apiVersion == nil || kind == nil); more = c.Next() {
+		switch string(c.Name()) {
 		case "apiVersion":
-			apiVersion = stringValue(l.readRawValue())
+			apiVersion = stringValue(c.Value())
 		case "kind":
-			kind = stringValue(l.readRawValue())
+			kind = stringValue(c.Value())
 		default:
-			l.skipValue()
+			c.Value()
 		}
 	}
 	return apiVersion, kind

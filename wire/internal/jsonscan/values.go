@@ -7,84 +7,75 @@ import (
 	"millrace/wire/internal/input"
 )
 
-func (l *Lexer) consumeIfNull() bool {
-	if l.peek() != 'n' {
-		return false
-	}
-	l.skipLiteral("null")
-	return true
-}
-
 // expectBracket reports whether bracket comes next. If not, it skips the value and marks the
 // current object invalid.
-func (l *Lexer) expectBracket(bracket byte, expectedType string) bool {
-	if l.peek() == bracket {
+func (s *Scanner) expectBracket(bracket byte, expectedType string) bool {
+	if s.Peek() == bracket {
 		return true
 	}
-	l.rejectWrongType(expectedType)
+	s.rejectWrongType(expectedType)
 	return false
 }
 
+// readString consumes a string and returns the position of its contents.
+func (s *Scanner) readString() input.Span {
+	quoted, isPlain := s.Quoted()
+	return input.Span{From: s.Pos - len(quoted) + 1, To: s.Pos - 1, Escaped: !isPlain}
+}
+
 // readStringField reads a string. A null leaves dst unchanged.
-func (l *Lexer) readStringField(dst *input.Span) {
+func (s *Scanner) readStringField(dst *input.Span) {
 	switch {
-	case l.consumeIfNull():
-	case l.peek() == '"':
-		*dst = l.readString()
+	case s.Null():
+	case s.Peek() == '"':
+		*dst = s.readString()
 	default:
-		l.rejectWrongType("a string")
+		s.rejectWrongType("a string")
 	}
 }
 
-func (l *Lexer) readIntField(dst *int64) {
-	if l.consumeIfNull() {
+func (s *Scanner) readIntField(dst *int64) {
+	if s.Null() {
 		return
 	}
-	if c := l.peek(); c != '-' && !isDigit(c) {
-		l.rejectWrongType("a number")
+	if c := s.Peek(); c != '-' && !isDigit(c) {
+		s.rejectWrongType("a number")
 		return
 	}
-	s := l.readNumber()
-	n, err := strconv.ParseInt(string(l.Data[s.From:s.To]), 10, 64)
-	if err != nil && l.Invalid == nil {
-		l.Invalid = err
-	}
+	n, err := strconv.ParseInt(string(s.Value()), 10, 64)
+	s.In.Reject(err)
 	*dst = n
 }
 
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
 // readBoolField reads an optional boolean. A null sets dst to false.
-func (l *Lexer) readBoolField(dst *bool) {
-	switch l.peek() {
-	case 'n':
-		l.skipLiteral("null")
-		*dst = false
-	case 't':
-		l.skipLiteral("true")
-		*dst = true
-	case 'f':
-		l.skipLiteral("false")
-		*dst = false
+func (s *Scanner) readBoolField(dst *bool) {
+	switch c := s.Peek(); c {
+	case 'n', 't', 'f':
+		s.Value()
+		*dst = c == 't'
 	default:
-		l.rejectWrongType("true or false")
+		s.rejectWrongType("true or false")
 	}
 }
 
-// readTimeField validates a timestamp and records in dst whether it is non-null.
-func (l *Lexer) readTimeField(isSet *bool) {
-	if l.consumeIfNull() {
+// readTimeField validates a timestamp and records in isSet whether it is non-null.
+func (s *Scanner) readTimeField(isSet *bool) {
+	switch {
+	case s.Null():
 		*isSet = false
-		return
+	case s.Peek() == '"':
+		_, err := time.Parse(time.RFC3339, string(s.Text()))
+		s.In.Reject(err)
+		*isSet = true
+	default:
+		s.rejectWrongType("a time")
 	}
-	if l.peek() != '"' {
-		l.rejectWrongType("a time")
-		return
-	}
-	s := l.readString()
-	if l.Err != nil {
-		return
-	}
-	if _, err := time.Parse(time.RFC3339, string(l.Text(s))); err != nil && l.Invalid == nil {
-		l.Invalid = err
-	}
-	*isSet = true
+}
+
+// unquote returns the contents of a valid JSON string.
+func unquote(value []byte) []byte {
+	c := cursor{Data: value}
+	return c.Text()
 }

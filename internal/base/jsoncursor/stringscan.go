@@ -1,4 +1,4 @@
-package jsonscan
+package jsoncursor
 
 import (
 	"encoding/binary"
