@@ -97,9 +97,6 @@ learn-cluster: ### learn cluster: test your finished program in NAMESPACE of the
 learn-mutants: ### learn mutants: test the course's checks with automatic and hand-written mistakes; needs gcc for the race detector
 	$(GO) test ./examples/learn/exercises -count=1 -timeout=1h -v -thorough | grep --line-buffered -Ev '^ *(=== |--- PASS)'
 
-learn-demos: ### learn demos: watch the failures of chapters 1 to 7 and their fixes (CHAPTER=n: one chapter)
-	@$(GO) run ./examples/learn $(CHAPTER)
-
 tour: ### learn tour: trace one object through every stage (STEP=1: pause at each stage; WEB=1: show it in a browser)
 	@$(GO) run ./examples/tour $(if $(STEP),-step) $(if $(WEB),-web localhost:8042)
 

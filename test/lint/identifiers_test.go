@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// codeReference matches a Go name followed by a link to its file: `merge` in [workqueue/state.go](workqueue/state.go).
-var codeReference = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^)\\s]+\\.go)\\)")
+// codeReference matches a Go name followed by a relative link to its file: `merge` in [workqueue/state.go](workqueue/state.go).
+var codeReference = regexp.MustCompile("`([A-Za-z]\\w*)` in \\[[^\\]]*\\]\\(([^):\\s]+\\.go)\\)")
 
 func TestGoFilesLinkedFromDocsDeclareTheCitedIdentifiers(t *testing.T) {
 	const guide = "docs/contribute/architecture.md"

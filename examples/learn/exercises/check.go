@@ -36,6 +36,9 @@ func (m module) check(ctx context.Context, selected []chapter, patience time.Dur
 		}
 		if r.problem == "" {
 			m.printf("[done] %d. %s (%d checks)\n", c.number, c.title, len(r.checks))
+			if err := m.checkLocks(ctx, temp, c, patience); err != nil {
+				return err
+			}
 			continue
 		}
 		m.printf("[ >> ] %d. %s\n", c.number, c.title)
@@ -53,7 +56,27 @@ func (m module) check(ctx context.Context, selected []chapter, patience time.Dur
 	return nil
 }
 
-// checkForRaces repeats the checks with the race detector. It runs last, because its build and its checks are slow.
+// source parses a chapter for its likely mistakes. The result is empty for a chapter that needs neither locks nor wake channels.
+func (m module) source(c chapter) sourceFile {
+	file := filepath.Join(m.dir, c.file)
+	text, err := os.ReadFile(file)
+	if err != nil || !c.concurrent {
+		return sourceFile{}
+	}
+	return parseSource(file, text)
+}
+
+// checkLocks runs the race detector early for a chapter that passed but seems to lack a lock.
+func (m module) checkLocks(ctx context.Context, temp string, c chapter, patience time.Duration) error {
+	cause := m.source(c).missingLock()
+	if cause == "" {
+		return nil
+	}
+	m.printf("[warn] Chapter %d may have %s\n", c.number, cause)
+	return m.checkForRaces(ctx, temp, []chapter{c}, patience)
+}
+
+// checkForRaces repeats the checks with the race detector. It normally runs last, because its build and its checks are slow.
 func (m module) checkForRaces(ctx context.Context, temp string, selected []chapter, patience time.Duration) error {
 	binary, err := m.buildRaceChecks(ctx, temp)
 	if err != nil {
@@ -95,10 +118,17 @@ func (m module) explain(c chapter, r result) error {
 		at, text, _ := strings.Cut(event, " ")
 		m.printf("  %10s  %s\n", at, text)
 	}
-	m.printf("\n%s\n\nThis chapter's file is %s. For help: make learn WHAT=hint, or make learn WHAT=solution\n", m.localize(r.problem), file)
-	if c.number >= firstControllerChapter && slices.ContainsFunc(chapters()[c.number:], m.started) {
+	m.printf("\n%s\n", m.localize(r.problem))
+	source := m.source(c)
+	for _, cause := range []string{source.missingLock(), source.unbufferedWake()} {
+		if cause != "" {
+			m.printf("\nLikely cause: %s\n", cause)
+		}
+	}
+	m.printf("\nThis chapter's file is %s. For help: make learn WHAT=hint, or make learn WHAT=solution\n", file)
+	if c.number >= firstControllerChapter && c.number < lastControllerChapter && slices.ContainsFunc(chapters()[c.number:lastControllerChapter], m.started) {
 		m.printf("This check also runs your later chapters, so the mistake may be in one of those.\n")
-	} else if c.number == len(chapters()) && strings.Contains(r.checks[last], "random run") {
+	} else if c.number == lastControllerChapter && strings.Contains(r.checks[last], "random run") {
 		m.printf("This check runs your whole program, so the mistake may be in an earlier chapter.\n")
 	}
 	return errFailed
@@ -228,8 +258,14 @@ func describeCrash(output []string, exit error) string {
 	if strings.Contains(output[0], "index out of range") && strings.Contains(strings.Join(lines, ""), "ch4_") {
 		lines = append(lines, "If the queue was empty after cond.Wait, another worker took the key first. Call cond.Wait in a for loop, not in an if.")
 	}
+	if strings.Contains(output[0], "close of closed channel") {
+		lines = append(lines, "A channel can be closed only once. Record under a lock that it is closed, or use sync.Once.")
+	}
+	if strings.Contains(output[0], "divide by zero") {
+		lines = append(lines, "A count can be zero. Multiply the other side of the comparison instead of dividing.")
+	}
 	if strings.Contains(output[0], "concurrent map") {
-		lines = append(lines, "Two goroutines used a map at once. Guard it with a mutex.")
+		lines = append(lines, "A lock is missing: two goroutines used a map at once. Guard it with a mutex.")
 	}
 	return strings.Join(lines, "\n")
 }

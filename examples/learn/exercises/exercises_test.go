@@ -122,7 +122,7 @@ func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T
 	m := newModule(t, 0)
 	install(t, m, "testdata/other", chapters())
 	if *thorough {
-		learn(t, m, nil, "check", "[done] 9. ", "[done] Race detector\n")
+		learn(t, m, nil, "check", "[done] 11. ", "[done] Race detector\n")
 		file := filepath.Join(m.dir, "ch8_index.go")
 		index := require.ReadFile(t, file)
 		require.WriteFile(t, file, strings.Replace(index, "return &Index{", "go func() { n++ }(); n++; return &Index{", 1)+"var n int\n")
@@ -130,7 +130,7 @@ func TestChecksAcceptADifferentProgramAndReportASkippedRaceDetector(t *testing.T
 		require.WriteFile(t, file, index)
 	}
 	t.Setenv("CC", "no-such-cc")
-	learn(t, m, nil, "check", "[done] 9. ", "[skip] Race detector: it needs cgo, and the C compiler no-such-cc is not installed\n", "You have built")
+	learn(t, m, nil, "check", "[done] 11. ", "[skip] Race detector: it needs cgo, and the C compiler no-such-cc is not installed\n", "You have built")
 }
 
 func TestCorrectProgramsPassManyRandomRuns(t *testing.T) {
@@ -146,8 +146,8 @@ func TestCorrectProgramsPassManyRandomRuns(t *testing.T) {
 	}
 }
 
-// A module from an earlier release has other comments in its stubs, and may have files that the learner added.
-func TestCheckKeepsAnExistingModule(t *testing.T) {
+// A module from an earlier release lacks the last chapters, has other comments in its stubs, and may have files that the learner added.
+func TestCheckKeepsAnExistingModuleAndAddsNewChapters(t *testing.T) {
 	m := newModule(t, 1)
 	stub := filepath.Join(m.dir, "ch2_cache.go")
 	require.WriteFile(t, stub, strings.ReplaceAll(require.ReadFile(t, stub), "// ", "// Earlier: "))
@@ -163,9 +163,12 @@ func TestCheckKeepsAnExistingModule(t *testing.T) {
 		}
 		return all
 	}
-	before := files()
-	learn(t, m, nil, "check", "[done] 1. ", "Read chapter 2 of")
-	require.Equal(t, files(), before)
+	want := files()
+	for _, c := range chapters()[lastControllerChapter:] {
+		require.NoError(t, os.Remove(filepath.Join(m.dir, c.file)))
+	}
+	learn(t, m, nil, "check", "[done] 1. ", "[    ] 11. ", "Read chapter 2 of")
+	require.Equal(t, files(), want)
 }
 
 func TestFinishedModuleBuildsWithoutMillrace(t *testing.T) {
@@ -199,7 +202,7 @@ func TestBadArgumentsAreRejected(t *testing.T) {
 	require.WriteFile(t, filepath.Join(other, "go.mod"), "module example.com/other\n")
 	for args, want := range map[string]string{
 		"check":                other + " is not empty, and is not the course's module; set MODULE to a new folder",
-		"-chapter 10 check":    `there is no chapter "10"; set CHAPTER to a number from 1 to 9`,
+		"-chapter 12 check":    `there is no chapter "12"; set CHAPTER to a number from 1 to 11`,
 		"hint":                 "no chapter is in progress; run make learn first, or set CHAPTER",
 		"cluster":              "set NAMESPACE to an existing namespace in which the check may create a pod and two ConfigMaps",
 		"-chapter 1 solutions": `unknown command "solutions"; use check, hint, solution or cluster`,
@@ -227,6 +230,16 @@ func TestCourseHasASectionForEachChapter(t *testing.T) {
 	for _, c := range chapters() {
 		if heading := fmt.Sprintf("\n## %d. %s\n", c.number, c.title); !strings.Contains(course, heading) {
 			t.Errorf("the course lacks the heading %q", heading)
+		}
+	}
+}
+
+// The tests in test/lint compare each code block in the docs with the file that it quotes. They can do so only if the block names that file.
+func TestEveryCourseCodeBlockNamesItsSourceFile(t *testing.T) {
+	for i, block := range strings.Split(require.ReadFile(t, "../../../docs/learn/course.md"), "```") {
+		info, _, _ := strings.Cut(block, "\n")
+		if i%2 == 1 && info != "sh" && !strings.Contains(info, " examples/learn/") {
+			t.Errorf("this block names no file:\n%s", block)
 		}
 	}
 }

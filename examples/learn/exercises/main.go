@@ -26,24 +26,27 @@ const home = "examples/learn/exercises"
 type chapter struct {
 	number      int
 	title, file string
+	concurrent  bool // several goroutines share the memory of the file's types
 }
 
 func chapters() []chapter {
 	return []chapter{
-		{1, "List and watch", "ch1_reflector.go"},
-		{2, "Relist and tombstones", "ch2_cache.go"},
-		{3, "The DeltaFIFO", "ch3_informer.go"},
-		{4, "The work queue", "ch4_queue.go"},
-		{5, "Backoff", "ch5_workers.go"},
-		{6, "Stale caches", "ch6_badge.go"},
-		{7, "Finalizers", "ch7_finalizer.go"},
-		{8, "Indexes and references", "ch8_index.go"},
-		{9, "Conditions and predicates", "ch9_status.go"},
+		{number: 1, title: "List and watch", file: "ch1_reflector.go"},
+		{number: 2, title: "Relist and tombstones", file: "ch2_cache.go", concurrent: true},
+		{number: 3, title: "The DeltaFIFO", file: "ch3_informer.go", concurrent: true},
+		{number: 4, title: "The work queue", file: "ch4_queue.go", concurrent: true},
+		{number: 5, title: "Backoff", file: "ch5_workers.go", concurrent: true},
+		{number: 6, title: "Stale caches", file: "ch6_badge.go"},
+		{number: 7, title: "Finalizers", file: "ch7_finalizer.go"},
+		{number: 8, title: "Indexes and references", file: "ch8_index.go", concurrent: true},
+		{number: 9, title: "Conditions and predicates", file: "ch9_status.go"},
+		{number: 10, title: "Share one informer", file: "ch10_shared.go", concurrent: true},
+		{number: 11, title: "Rate limits and metrics", file: "ch11_limits.go", concurrent: true},
 	}
 }
 
-// firstControllerChapter is the first chapter whose checks run the whole controller, including the code of all later chapters.
-const firstControllerChapter = 6
+// The checks of these chapters, and of those between them, run the whole controller. The later chapters use only chapters 1 to 5.
+const firstControllerChapter, lastControllerChapter = 6, 9
 
 // errFailed means that a check failed, and that the output already explains why.
 var errFailed = errors.New("a check failed")

@@ -92,6 +92,7 @@ var subtleVariants = []variant{
 	{5, "gives up", "if err == nil {", "if err == nil || b.delays[key] == time.Minute {", "your workers gave up"},
 	{5, "resets every key", "delete(b.delays, key)", "clear(b.delays)", "Only a success of web"},
 	{5, "keeps fired timers", "delete(b.timers, key)", "", "Delete its delay and its timer"},
+	{5, "reconciles without ctx", "reconcile(ctx, key))", "reconcile(context.Background(), key))", "the running reconcile ignores that"},
 	{5, "has no lock", "b.mu.Lock()\n\tdefer b.mu.Unlock()", "", dataRace},
 
 	{6, "swallows AlreadyExists", "_, err := api.Create(ctx, badge, metav1.CreateOptions{})",
@@ -105,6 +106,10 @@ var subtleVariants = []variant{
 	{6, "updates with a UID but no version", "badge = badge.DeepCopy()", `badge = badge.DeepCopy(); badge.ResourceVersion = ""`,
 		"Send the cached resourceVersion"},
 	{6, "creates without ctx", "api.Create(ctx,", "api.Create(context.Background(),", "Pass ctx to every call"},
+	{6, "updates with a context of its own", "_, err := api.Update(ctx,",
+		"own, cancel := context.WithTimeout(context.Background(), time.Second); defer cancel(); _, err := api.Update(own,", "ignores the reconcile's context"},
+	{6, "reconciles without ctx", "2, c.Reconcile)", "2, func(_ context.Context, key string) error { return c.Reconcile(context.Background(), key) })",
+		"the running reconcile ignores that"},
 	{6, "drops labels", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Labels = nil", "removed a user's label"},
 	{6, "drops annotations", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Annotations = nil", "removed a user's label"},
 	{6, "drops finalizers", "badge = badge.DeepCopy()", "badge = badge.DeepCopy(); badge.Finalizers = nil", "removed a user's label"},
@@ -116,6 +121,7 @@ var subtleVariants = []variant{
 	{6, "waits only for ConfigMaps", "[]*Informer{c.Pods, c.ConfigMaps}", "[]*Informer{c.ConfigMaps}", "before the pod cache had synced"},
 
 	{7, "adds to the cached pod", "var err error", "var err error; pod.Finalizers = append(pod.Finalizers, Finalizer)", "you modified the cached copy"},
+	{7, "registers without ctx", "Register(ctx, Key(pod))", "Register(context.Background(), Key(pod))", "Pass ctx to every call"},
 	{7, "appends to the cached slice", "append(slices.Clone(pod.Finalizers),", "append(pod.Finalizers,", "spare capacity"},
 	{7, "deletes from the cached slice", "slices.DeleteFunc(slices.Clone(pod.Finalizers)", "slices.DeleteFunc((pod.Finalizers)",
 		"you modified the cached copy"},
@@ -155,4 +161,16 @@ var subtleVariants = []variant{
 		"the replacement of your finalizer"},
 	{9, "compares only its status", "before.String() != after.String()", "before.Status != after.Status", "your own condition's message"},
 	{9, "trusts the generation", "!old.DeletionTimestamp.Equal(current.DeletionTimestamp)", "false", "dropped a new deletionTimestamp"},
+
+	{10, "replays the Informer's cache", "for _, object := range s.Cache.Snapshot() {\n\t\tl.push(notification{current",
+		"for _, object := range s.informer.Cache.Snapshot() {\n\t\tl.push(notification{current", "Hold one lock"},
+	{10, "joins in two steps", "s.listeners[l] = true", "s.mu.Unlock(); s.mu.Lock(); s.listeners[l] = true", "Hold one lock"},
+	{10, "applies and buffers in two steps", "for l := range s.listeners {\n\t\tl.push(notification{old",
+		"s.mu.Unlock(); s.mu.Lock(); for l := range s.listeners {\n\t\tl.push(notification{old", "Hold one lock"},
+	{10, "resyncs from an old snapshot", "l.push(notification{old: object, current: object})",
+		"s.mu.Unlock(); s.mu.Lock(); l.push(notification{old: object, current: object})", "A resync must stay in order"},
+	{10, "leaks a removed handler's goroutine", "close(l.removed)", "", "End its goroutine"},
+
+	{11, "has a bucket without a lock", "b.mu.Lock()\n\tdefer b.mu.Unlock()", "", dataRace},
+	{11, "scrapes without the lock", "r.mu.Lock()\n\tdefer r.mu.Unlock()\n\treturn", "return", dataRace},
 }

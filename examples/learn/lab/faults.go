@@ -27,14 +27,6 @@ func (l *Lab) Reject(what string, n int) {
 	l.rejects[what] = n
 }
 
-// DropWatch makes the server close a watch instead of sending its next event.
-func (l *Lab) DropWatch() {
-	l.Printf("server: closes the watch")
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.drop = true
-}
-
 // Compact discards the server's history, so a watch from an older version gets 410 Gone.
 func (l *Lab) Compact() {
 	l.Printf("server: discards its history")
@@ -58,13 +50,7 @@ func (f faults) Request(r apiserver.Request) apiserver.Verdict {
 
 func (f faults) Event(e apiserver.Event) apiserver.EventVerdict {
 	f.awaitRelease("event " + e.Watch.Resource)
-	f.lab.mu.Lock()
-	defer f.lab.mu.Unlock()
-	if !f.lab.drop {
-		return apiserver.EventVerdict{}
-	}
-	f.lab.drop = false
-	return apiserver.EventVerdict{End: apiserver.Close}
+	return apiserver.EventVerdict{}
 }
 
 func (f faults) awaitRelease(what string) {

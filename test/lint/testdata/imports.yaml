@@ -409,18 +409,7 @@ internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, i
 internal/keptlog: [crds, internal/base/collect]
 internal/runwarning: [crds, internal/base/collect, test/util/require]
 
-# The course. Each demonstration may use the earlier ones. The exercises' program stands alone.
-examples/learn: [examples/learn/ch1, examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/ch5, examples/learn/ch6, examples/learn/ch7,
-  examples/learn/controller, examples/learn/lab, test/util/golden, test/util/require]
-examples/learn/ch1: [examples/learn/lab]
-examples/learn/ch2: [examples/learn/ch1, examples/learn/lab]
-examples/learn/ch3: [examples/learn/ch2, examples/learn/lab]
-examples/learn/ch4: [examples/learn/ch2, examples/learn/ch3, examples/learn/lab]
-examples/learn/ch5: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch4, examples/learn/lab]
-examples/learn/ch6: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch5, examples/learn/lab]
-examples/learn/ch7: [examples/learn/ch6, examples/learn/controller, examples/learn/lab]
-examples/learn/cluster: [examples/learn/controller]
-examples/learn/controller: [examples/learn/ch2, examples/learn/ch3, examples/learn/ch5]
+# The course. The exercises' program stands alone.
 examples/learn/exercises: [test/util/require]
 examples/learn/exercises/program: [examples/learn/lab, test/simulation/apiserver]
 examples/learn/lab: [test/simulation/apiserver]

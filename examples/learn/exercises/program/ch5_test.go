@@ -267,6 +267,14 @@ func TestChapter5(t *testing.T) {
 		}
 	})
 
+	check(t, "cancels the running reconciles", func(s *scenario) {
+		queue := program.NewWorkQueue()
+		queue.Add("web")
+		s.requireCancellation(func(ctx context.Context, block func(context.Context)) {
+			program.RunWorkers(ctx, queue, 1, func(ctx context.Context, _ string) error { block(ctx); return ctx.Err() })
+		})
+	})
+
 	check(t, "stops without waiting for a retry", func(s *scenario) {
 		w := s.startWorkers(2)
 		w.add("web", always, 90*time.Second)

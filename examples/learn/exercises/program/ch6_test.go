@@ -1,6 +1,7 @@
 package main_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -136,6 +137,14 @@ func TestChapter6(t *testing.T) {
 
 	check(t, "changes only the text, and only in its own badge", badgeContract.inEverySituation)
 	check(t, "does not overwrite what the cache has not seen", badgeContract.underEveryRace(2))
+	check(t, "cancels the running reconciles", func(s *scenario) {
+		s.createPod("web", "")
+		s.requireCancellation(func(ctx context.Context, block func(context.Context)) {
+			s.beforeWrite.Store(new(func(ctx context.Context, _ string) error { block(ctx); return ctx.Err() }))
+			s.newController(&testDirectory{s: s}).Run(ctx)
+		})
+	})
+
 	check(t, "returns every kind of error", badgeContract.underEveryError(2))
 
 	check(t, "creates one badge although a response is lost", func(s *scenario) {

@@ -109,7 +109,7 @@ func (r *stepper) reconcile(target string, disturb func(context.Context, *outcom
 		return disturb(ctx, &o)
 	}))
 	defer r.beforeWrite.Store(nil)
-	o.err = r.c.Reconcile(r.ctx, "learn/web")
+	o.err = r.c.Reconcile(context.WithValue(r.ctx, fromReconcile{}, true), "learn/web")
 	o.after = r.state()
 	r.requireUnmodified()
 	return o
@@ -190,7 +190,11 @@ func (c contract) underEveryError(n int) func(*scenario) {
 
 func isStale(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
 
+// fromReconcile is the key of a value that marks the context of Reconcile, and each context that is derived from it.
+type fromReconcile struct{}
+
 func (r *stepper) hang(ctx context.Context, _ *outcome) error {
+	r.requiref(ctx.Value(fromReconcile{}) != nil, "your write ignores the reconcile's context, so a shutdown cannot cancel it. Pass ctx to every call.")
 	r.Printf("network: never answers your write")
 	select {
 	case <-ctx.Done():

@@ -81,7 +81,7 @@ func check(t *testing.T, name string, run func(*scenario)) {
 		synctest.Test(t, func(t *testing.T) {
 			s.t, s.start = t, time.Now()
 			defer time.AfterFunc(longestCheck, func() { exitWith("a call into your code never returned.%s", mutexAdvice()) }).Stop()
-			lab.Run(t.Context(), s, "", func(ctx context.Context, l *lab.Lab) {
+			lab.Run(t.Context(), s, func(ctx context.Context, l *lab.Lab) {
 				s.Lab, s.ctx = l, ctx
 				transport := recorder{s, &http.Transport{DialContext: l.Server.Connect("learner").Dial}}
 				s.client = typedv1.NewForConfigOrDie(&rest.Config{Host: "http://apiserver", Transport: transport, QPS: -1})
@@ -165,6 +165,25 @@ func (s *scenario) stop(b *background, name string) {
 	b.cancel()
 	s.wait(time.Minute)
 	s.requiref(b.returned.Load(), "%s did not return after ctx was cancelled. Every wait must also end on ctx.Done().", name)
+}
+
+// requireCancellation runs workers, whose reconcile must call block with its context. Cancelling the workers must then cancel that context.
+func (s *scenario) requireCancellation(workers func(ctx context.Context, block func(context.Context))) {
+	var blocked atomic.Int32
+	running := s.run(func(ctx context.Context) {
+		workers(ctx, func(ctx context.Context) {
+			s.Printf("reconcile: waits for a request that is never answered")
+			blocked.Add(1)
+			defer blocked.Add(-1)
+			<-ctx.Done()
+		})
+	})
+	s.requiref(blocked.Load() > 0, "no reconcile is running. Its context must not end before ctx does.")
+	s.Printf("ctx is cancelled")
+	running.cancel()
+	s.settle()
+	s.requiref(blocked.Load() == 0, "ctx is done, but the running reconcile ignores that, so it delays the shutdown. "+
+		"Pass ctx to reconcile and to every call in it, not context.Background() or another context that outlives ctx.")
 }
 
 // A recorder logs the program's requests.
