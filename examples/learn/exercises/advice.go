@@ -170,7 +170,8 @@ func (f sourceFile) unbufferedWake() string {
 			if !ok || made[lastName(send.Chan)] == nil || function.Recv == nil {
 				continue
 			}
-			if _, literal := send.Value.(*ast.BasicLit); literal || slices.Contains([]string{"struct{}{}", "struct{}{…}", "true"}, types.ExprString(send.Value)) {
+			signal := slices.Contains([]string{"struct{}{}", "struct{}{…}", "true"}, types.ExprString(send.Value))
+			if _, literal := send.Value.(*ast.BasicLit); literal || signal {
 				return fmt.Sprintf("an unbuffered wake channel. The channel %s, created at %s, cannot keep a signal while its receiver is busy. "+
 					"The send at %s then blocks or, in a select with a default, loses the signal. Give the channel a buffer of one, and send without blocking.",
 					lastName(send.Chan), f.place(made[lastName(send.Chan)]), f.place(send))

@@ -214,7 +214,8 @@ func (h *sharedHandler) requireUpToDate(advice string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for key, pod := range h.m.server {
-		h.m.requiref(versionOf(h.seen[key]) == versionOf(pod), "the handler %s last saw %s instead of %s. %s", h.name, describe(h.seen[key]), describe(pod), advice)
+		h.m.requiref(versionOf(h.seen[key]) == versionOf(pod),
+			"the handler %s last saw %s instead of %s. %s", h.name, describe(h.seen[key]), describe(pod), advice)
 	}
 	for key := range h.seen {
 		h.m.requiref(h.m.server[key] != nil, "the handler %s still knows %s, which was deleted. %s", h.name, key, advice)
@@ -285,7 +286,8 @@ func TestChapter10(t *testing.T) {
 		m.running = s.run(m.informer.Run)
 		listing := m.add("added-during-the-list", 0)
 		s.settle()
-		s.requiref(!isClosed(quick.synced) && !isClosed(listing.synced), "a handler is synced before the first list has arrived. An empty buffer is not enough.")
+		s.requiref(!isClosed(quick.synced) && !isClosed(listing.synced),
+			"a handler is synced before the first list has arrived. An empty buffer is not enough.")
 		m.start("web", "job")
 		s.requiref(isClosed(quick.synced) && isClosed(listing.synced),
 			"a quick handler has processed the first list, but is not synced. It must not wait for the slow handler.")
@@ -345,8 +347,14 @@ func TestChapter10(t *testing.T) {
 		}
 		_, remove := m.informer.AddHandler(func(_, _ program.Object) { <-s.ctx.Done() }, 0)
 		s.settle()
-		s.Printf("user: removes a blocked handler, and then updates web 100 times")
-		remove()
+		s.Printf("user: blocks a handler, updates web 100 times, and then removes the handler")
+		s.requiref(!leaks(func(large string) {
+			if send(large); m.version == 101 {
+				remove()
+				s.settle()
+			}
+		}), "a removed handler's buffer stays in memory while its last call runs. Discard the buffer in remove.")
+		s.Printf("user: updates web 100 more times")
 		s.requiref(!leaks(send), "a removed handler's buffer still grows. Delete the handler from the set that gets the changes.")
 		s.Printf("user: adds and removes 100 handlers")
 		s.requiref(!leaks(func(large string) {
@@ -359,6 +367,8 @@ func TestChapter10(t *testing.T) {
 	check(t, "stops", func(s *scenario) {
 		m := s.newSharedModel().start("web")
 		handlers := []*sharedHandler{m.add("first", time.Minute), m.add("second", time.Minute)}
+		leaving := m.add("leaving", 0)
+		time.AfterFunc(time.Millisecond, leaving.remove) // the race detector reports a shutdown without the lock
 		s.stop(m.running, "SharedInformer.Run")
 		for _, h := range handlers {
 			h.take()

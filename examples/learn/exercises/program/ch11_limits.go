@@ -113,6 +113,8 @@ func (r *MeteredRunner) Scrape() MetricsScrape {
 }
 
 // CauseBacklog waits as if for a slow external service. Two workers then finish two keys a second, while ten arrive.
+//
+//nolint:unparam // the signature lets a learner try an error
 func CauseBacklog(ctx context.Context, _ string) (time.Duration, error) {
 	select {
 	case <-time.After(time.Second):
@@ -122,6 +124,8 @@ func CauseBacklog(ctx context.Context, _ string) (time.Duration, error) {
 }
 
 // CauseHotLoop writes a different status each time, so each reconcile causes the event for the next one.
+//
+//nolint:unparam // the signature lets a learner try an error
 func CauseHotLoop(writeStatus func(status string)) (time.Duration, error) {
 	writeStatus(time.Now().String())
 	return 0, nil
@@ -140,7 +144,6 @@ func Diagnose(before, after MetricsScrape) string {
 		return "failing"
 	case reconciles > 10*after.CacheObjects:
 		return "hot loop"
-	default:
-		return "healthy"
 	}
+	return "healthy"
 }

@@ -152,12 +152,14 @@ func TestChapter11(t *testing.T) {
 		r, again := s.newRunner(0.001, 1).start(1), scriptedOutcome{requeueAfter: 10 * time.Second}
 		delays := r.add("web", time.Minute, again, again, again, scriptedOutcome{requeueAfter: time.Nanosecond})
 		s.requiref(len(delays) == 5 && r.near(delays[1], 10*time.Second) && r.near(delays[3], 10*time.Second),
-			"web asked for three requeues after 10s and one after 1ns, and had the delays %v. RequeueAfter is a success: it has no backoff and no token.", delays)
+			"web asked for three requeues after 10s and one after 1ns, and had the delays %v. "+
+				"RequeueAfter is a success: it has no backoff and no token.", delays)
 		r = s.newRunner(1000, 1000).start(1)
 		delays = r.add("web", time.Minute, scriptedOutcome{requeueAfter: time.Hour, err: failures[0]})
 		s.requiref(len(delays) == 2, "web failed, and waits for the duration that it returned. After an error, ignore the duration.")
 		delays = r.add("web", 5*time.Minute, slices.Concat(failing(12), []scriptedOutcome{again}, failing(1))...)
-		s.requiref(len(delays) == 15 && delays[14] < time.Second, "web succeeded with a duration, and kept its long backoff. RequeueAfter resets the backoff too.")
+		s.requiref(len(delays) == 15 && delays[14] < time.Second,
+			"web succeeded with a duration, and kept its long backoff. RequeueAfter resets the backoff too.")
 	})
 
 	check(t, "keeps one timer for each key", func(s *scenario) {
@@ -178,7 +180,8 @@ func TestChapter11(t *testing.T) {
 				return 0, nil
 			})
 		})
-		s.requiref(!leaks(func(key string) { r.Add(key); s.settle() }), "your runner keeps a key in memory after its success. Delete its backoff and its timer.")
+		s.requiref(!leaks(func(key string) { r.Add(key); s.settle() }),
+			"your runner keeps a key in memory after its success. Delete its backoff and its timer.")
 	})
 
 	check(t, "reports the queue depth", func(s *scenario) {
@@ -351,11 +354,13 @@ func misleadingScrapes(s *scenario) {
 		{scrape{CacheObjects: 10, Reconciles: 9000, Errors: 8000}, "healthy", "An idle controller has no reconciles and an empty queue."},
 		{scrape{Reconciles: 9000, Errors: 8000}, "healthy", "An empty cache is no incident."},
 		{scrape{QueueDepth: 1, CacheObjects: 10, Reconciles: 9000, Errors: 8000}, "backlog", "No reconcile finished, so even one key waits forever."},
-		{scrape{QueueDepth: 500, CacheObjects: 900, Reconciles: 9500, Errors: 8000}, "healthy", "A deep queue is no backlog if the workers empty it in a minute."},
+		{scrape{QueueDepth: 500, CacheObjects: 900, Reconciles: 9500, Errors: 8000}, "healthy",
+			"A deep queue is no backlog if the workers empty it in a minute."},
 		{scrape{QueueDepth: 501, CacheObjects: 900, Reconciles: 9500, Errors: 8400}, "backlog", "The queue shrinks, but needs more than a minute."},
 		{scrape{CacheObjects: 10, Reconciles: 9100, Errors: 8050}, "healthy", "Exactly half failed, and each object had exactly ten reconciles."},
 		{scrape{CacheObjects: 10, Reconciles: 9101, Errors: 8051}, "failing", "More than half failed, which takes precedence over a hot loop."},
-		{scrape{CacheObjects: 10, Reconciles: 9101, Errors: 8000}, "hot loop", "There were 10.1 reconciles for each object. Integer division drops the fraction."},
+		{scrape{CacheObjects: 10, Reconciles: 9101, Errors: 8000}, "hot loop",
+			"There were 10.1 reconciles for each object. Integer division drops the fraction."},
 		{scrape{CacheObjects: 10, Reconciles: 10}, "healthy", restarted},
 		{scrape{CacheObjects: 10, Reconciles: 60, Errors: 50}, "failing", restarted},
 	} {
