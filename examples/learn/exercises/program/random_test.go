@@ -56,6 +56,10 @@ func (s *scenario) concurrently(functions ...func()) {
 func leaks(use func(key string)) bool {
 	const keys, size = 100, 64 << 10
 	heap := func() int64 {
+		for !measuring.TryLock() { // the watchdog would take a wait in Lock for a deadlock
+			runtime.Gosched()
+		}
+		defer measuring.Unlock()
 		var stats runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&stats)

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -22,6 +23,9 @@ const stackBytes = 4 << 20
 
 // watchdogStacks receives the watchdog's stack dumps. It is not on the heap, whose growth some checks measure.
 var watchdogStacks [stackBytes]byte
+
+// measuring keeps the watchdog from allocating while a check measures the heap.
+var measuring sync.Mutex
 
 // startWatchdog detects two mistakes that stop the fake clock: a busy loop, and a wait for something outside the bubble. If it finds one, it
 // prints an explanation and exits the process. It must be called outside the synctest bubble.
@@ -38,8 +42,10 @@ func startWatchdog() (stop func()) {
 				return
 			case <-time.After(200 * time.Millisecond):
 			}
+			measuring.Lock()
 			before := cpuTime()
 			g := dumpGoroutines(watchdogStacks[:])
+			measuring.Unlock()
 			limit += cpuTime() - before // a busy machine takes more dumps during the same work
 			switch {
 			case g.deadlocked():
