@@ -119,20 +119,12 @@ func TestChapter11(t *testing.T) {
 		reserve(s, bucket, "After an idle hour, the bucket holds exactly burst tokens. Limit the balance before you take a token.", 0, 0, 250*time.Millisecond)
 	})
 
-	check(t, "backs off while the bucket has tokens", func(s *scenario) {
+	check(t, "reconciles each key", func(s *scenario) {
 		r := s.newRunner(1000, 1000).start(1)
 		s.requiref(len(r.add("web", time.Minute)) == 1, "web was added once and succeeds, so it must be reconciled exactly once.")
-		for _, advice := range []string{"The bucket does not replace chapter 5's backoff: use the longer delay.", "A success must reset the backoff."} {
-			delays := r.add("web", 20*time.Minute, failing(17)...)
-			s.requiref(len(delays) == 18, "web fails 17 times and then succeeds, but it was reconciled %d times. Retry once after each error. "+
-				"Do not return the error to RunWorkers, which would retry too.", len(delays))
-			for n := 1; n < len(delays); n++ {
-				want := retryDelay(n)
-				s.requiref(want/2 <= delays[n] && delays[n] <= want+want/2+r.slack, "retry %d came after %s instead of %s. %s", n, delays[n], want, advice)
-			}
-		}
 	})
 
+	// This check is before the one for the backoff, in which a second retry by RunWorkers shows in varying ways.
 	check(t, "limits the retries of all keys together", func(s *scenario) {
 		r := s.newRunner(0.1, 1).start(1)
 		r.add("db", time.Second)
@@ -146,6 +138,19 @@ func TestChapter11(t *testing.T) {
 		s.requiref(len(delays) == 2 && (delays[1]-17*time.Second).Abs() <= 2*r.slack,
 			"api had the delays %v, but its token was due after 17s. Take one token for each failure, and none for a success or an event. "+
 				"Use the longer of the two delays, not their sum.", delays)
+	})
+
+	check(t, "backs off while the bucket has tokens", func(s *scenario) {
+		r := s.newRunner(1000, 1000).start(1)
+		for _, advice := range []string{"The bucket does not replace chapter 5's backoff: use the longer delay.", "A success must reset the backoff."} {
+			delays := r.add("web", 20*time.Minute, failing(17)...)
+			s.requiref(len(delays) == 18, "web fails 17 times and then succeeds, but it was reconciled %d times. Retry once after each error. "+
+				"Do not return the error to RunWorkers, which would retry too.", len(delays))
+			for n := 1; n < len(delays); n++ {
+				want := retryDelay(n)
+				s.requiref(want/2 <= delays[n] && delays[n] <= want+want/2+r.slack, "retry %d came after %s instead of %s. %s", n, delays[n], want, advice)
+			}
+		}
 	})
 
 	check(t, "requeues after the returned duration", func(s *scenario) {
