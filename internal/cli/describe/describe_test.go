@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/secretfiles"
 	"millrace/internal/cli/command"
 	"millrace/internal/engine/retrywait"
 	"millrace/test/util/golden"
@@ -453,3 +454,40 @@ func TestDurationIsFormattedWithAtMostTwoUnits(t *testing.T) {
 }
 
 var sgrPattern = regexp.MustCompile("\x1b\\[[0-9;]*m")
+
+func TestLogIsNotQuotedIfASecretsPlaceIsNotKnown(t *testing.T) {
+	const secret, fullLog = "7fQx2mVd9kLp4sR", "Full log: millrace logs -n ci taskrun/run-test"
+	for _, tc := range []struct{ name, locations, why string }{
+		{"known places", "0+15:0:.env", ""},
+		{"a missing report", "0+15:0:.env " + secretfiles.Unknown, "could not report"},
+		{"a parallel task", secretfiles.WithParallelWriter("", "login"), "may leave secrets"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			c := newCluster(t)
+			c.log = "TOKEN=" + secret + "\n"
+			task := c.pipelineRun("run", `{tasks: [{name: test}]}`).task("test", 0).scheduled(0).ran(1, 2, 1)
+			task.Annotations = map[string]string{crds.AnnotationSecretFiles: tc.locations}
+			for _, name := range []string{"run", "run-test"} {
+				for _, format := range []string{"", "json", "yaml"} {
+					var out strings.Builder
+					require.NoError(t, Print(t.Context(), c.store(), Target{Namespace: "ci", Name: name}, Options{Format: format, LogLines: 5, Width: 300}, &out))
+					got := strings.Join(strings.Fields(out.String()), " ")
+					_, logRequests := c.takeRequests()
+					if quoted := tc.why == ""; strings.Contains(got, secret) != quoted || (len(logRequests) > 0) != quoted {
+						t.Errorf("%s as %q: want a quoted log: %t; got the log requests %q and:\n%s", name, format, quoted, logRequests, &out)
+					}
+					require.Contains(t, got, tc.why)
+					if format == "" {
+						require.Contains(t, got, fullLog)
+					} else {
+						require.Equal(t, strings.Contains(got, "logWithheld"), tc.why != "")
+					}
+				}
+			}
+			task.podDeleted()
+			if got := c.text("run", 10); !strings.Contains(got, "No log: "+podDeleted) || strings.Contains(got, fullLog) {
+				t.Errorf("without the pod, want no command for its log:\n%s", got)
+			}
+		})
+	}
+}

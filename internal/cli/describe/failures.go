@@ -36,6 +36,15 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 			f.Step, f.ExitCode, f.Container = t.Steps[i].Name, t.Steps[i].ExitCode, t.Steps[i].container
 		}
 	}
+	if f.Container != "" && pod == nil && b.podsListed {
+		f.LogError = podDeleted
+	}
+	if why := keptlog.UnknownSecrets(tr); why != "" {
+		if f.Container != "" && f.LogError == "" {
+			f.LogError, f.LogWithheld = "it could show secrets that are not masked, because "+why, true
+		}
+		return f
+	}
 	step, sidecar := keptlog.Of(tr.Status.Annotations)
 	for _, kept := range []keptlog.Log{sidecar, step} {
 		if kept.Container == f.Container {
@@ -43,9 +52,6 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 		} else if kept.Text != "" {
 			f.OtherContainer, f.otherKeptLog = kept.Container, kept.Text
 		}
-	}
-	if f.Container != "" && pod == nil && b.podsListed {
-		f.LogError = podDeleted
 	}
 	return f
 }

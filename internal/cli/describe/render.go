@@ -402,9 +402,10 @@ func (r *renderer) failure(f *Failure) []string {
 		lines = append(append(lines, r.paint(dim, "  The end of the log of "+plain(f.OtherContainer)+":")), r.logLines(f.OtherLog)...)
 	}
 	if f.LogError != "" && (!r.brief || f.LogError != podDeleted) { // millrace run has just printed the log
-		return append(lines, r.wrapped(dim, "  ", "No log: "+plain(f.LogError), 3)...)
+		label := map[bool]string{false: "No log: ", true: "The log is not quoted: "}[f.LogWithheld]
+		lines = append(lines, r.wrapped(dim, "  ", label+plain(f.LogError), 6)...)
 	}
-	if len(f.Log) > 0 { // never wrapped, so that it can be copied
+	if len(f.Log) > 0 || f.LogWithheld { // never wrapped, so that it can be copied
 		what := map[bool]string{false: "Full log", true: "Kept log"}[f.LogKept]
 		lines = append(lines, r.paint(dim, "  "+what+": millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName+" "+r.clusterFlags)))
 	}

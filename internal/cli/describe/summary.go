@@ -163,6 +163,8 @@ type Failure struct {
 	Log       []string `json:"log,omitempty"`
 	LogError  string   `json:"logError,omitempty"` // why the log is unavailable
 	LogKept   bool     `json:"logKept,omitempty"`  // Log comes from the TaskRun's status, because the pod's log is unavailable
+	// LogWithheld is true if Log is left out because it could show a secret. LogError has the reason.
+	LogWithheld bool `json:"logWithheld,omitempty"`
 	// OtherLog is the kept log of the step beside a failed sidecar, or of a crashed sidecar beside a failed step.
 	OtherContainer string   `json:"otherContainer,omitempty"`
 	OtherLog       []string `json:"otherLog,omitempty"`

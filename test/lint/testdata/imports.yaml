@@ -101,7 +101,7 @@ internal/engine/features/masking: [crds, internal/api/graph, internal/api/valida
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
   internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope,
   internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  reconcile/call, test/util/fixture, test/util/require]
+  internal/keptlog, reconcile/call, test/util/fixture, test/util/require]
 internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory,
   test/util/fixture]
@@ -284,7 +284,8 @@ internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, inte
 internal/cli/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/redirect,
   internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
-  internal/base/pac, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs, internal/cli/runspec,
+  internal/base/pac, internal/base/secretfiles, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity,
+  internal/cli/logs, internal/cli/runspec,
   internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/engine/taskrun/layout,
   internal/keptlog, internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden,
   test/util/require, test/util/testserver]
@@ -406,7 +407,7 @@ internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, tes
 internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
   internal/base/pac, internal/base/secretmarks, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   test/util/require]
-internal/keptlog: [crds, internal/base/collect]
+internal/keptlog: [crds, internal/base/collect, internal/base/secretfiles]
 internal/runwarning: [crds, internal/base/collect, test/util/require]
 
 # The course. Each demonstration may use the earlier ones. The exercises' program stands alone.

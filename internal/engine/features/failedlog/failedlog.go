@@ -32,16 +32,13 @@ const useCollector = "to keep the log in such cases, use the cluster's log colle
 // A keeper knows which logs hide the task's secrets.
 type keeper struct {
 	masks               func(*corev1.Pod) bool
-	unknownSecrets      func(*crds.TaskRun) string
 	sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool
 }
 
-// TaskRuns attaches the feature to the TaskRun reconciler. It keeps logs only if masks is true for the pod and unknownSecrets has no reason for
-// the run, and a sidecar's log only if sidecarsLackSecrets is true too.
-func TaskRuns(
-	masks func(*corev1.Pod) bool, unknownSecrets func(*crds.TaskRun) string, sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool,
-) taskrun.Feature {
-	k := keeper{masks: masks, unknownSecrets: unknownSecrets, sidecarsLackSecrets: sidecarsLackSecrets}
+// TaskRuns attaches the feature to the TaskRun reconciler. It keeps logs only if masks is true for the pod, and a sidecar's log only if
+// sidecarsLackSecrets is true too.
+func TaskRuns(masks func(*corev1.Pod) bool, sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool) taskrun.Feature {
+	k := keeper{masks: masks, sidecarsLackSecrets: sidecarsLackSecrets}
 	return taskrun.Feature{Plan: planner.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
 }
 
@@ -65,8 +62,8 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 			final = withWarning(final, "the pod is gone or its node does not answer; "+useCollector)
 		}
 	case !k.masks(pl.Pod):
-	case k.unknownSecrets(pl.Run) != "":
-		final = withWarning(final, k.unknownSecrets(pl.Run)+", so the log could show them; read it with kubectl logs before the pod is deleted")
+	case keptlog.UnknownSecrets(pl.Run) != "":
+		final = withWarning(final, keptlog.UnknownSecrets(pl.Run)+", so the log could show them; read it with kubectl logs before the pod is deleted")
 	default:
 		var read *readTail
 		if final, read = k.withLogs(pl, final); read != nil {

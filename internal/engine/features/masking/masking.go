@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/keptlog"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
@@ -146,7 +147,7 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
 		command = append(command, "-only_named")
 	}
-	if why := UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
+	if why := keptlog.UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
 		command = append(command, "-incomplete="+why)
 	}
 	for _, word := range append(command, secretArgs...) {

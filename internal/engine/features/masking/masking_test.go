@@ -105,6 +105,8 @@ func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
 		{"an unknown command", "", "restartPolicy: Always, " + fromSecret, "File"},
 		{"an init system", "", "command: [/sbin/init], " + fromSecret, "/sbin/init File"},
 		{"turned off", crds.AnnotationMaskSecrets + `: "false"`, "command: [proxy], " + fromSecret, "proxy File"},
+		{"no Secret, but one at an unknown place", crds.AnnotationSecretFiles + ": unknown", "command: [proxy]", "proxy File"},
+		{"a Secret, and one at an unknown place", crds.AnnotationSecretFiles + ": 'parallel:login'", "command: [proxy], " + fromSecret, masked + "proxy File"},
 	} {
 		p := podOf(c.annotations, `{steps: [{image: i, command: [c]}],
   sidecars: [{name: s, image: i, terminationMessagePolicy: FallbackToLogsOnError, `+c.sidecar+`}]}`, nil)

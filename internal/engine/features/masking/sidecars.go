@@ -11,6 +11,7 @@ import (
 	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/keptlog"
 )
 
 // maskSidecars runs each sidecar that has a secret under the entrypoint, if its command is known. A sidecar masks only its own secrets.
@@ -25,6 +26,7 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		if hasSecrets && modeOf(d) != never && canWrite(sharedMounts(d, c)) { // it runs until after the task's last report
 			a.Annotations = map[string]string{crds.AnnotationSidecarSecrets: "true"}
 		}
+		mayShowSecrets := keptlog.UnknownSecrets(d.Run) != ""
 		switch {
 		case !hasSecrets && !canReadEarlierSecrets(d, c):
 		case modeOf(d) != never && len(c.Command) > 0 && !pod.IsInitSystem(c.Command[0]):
@@ -33,7 +35,10 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 			c = withFilter(c, filter)
 			c.Resources = withRoomForFilter(d, c.Resources)
 			a.Programs, a.Volumes = []string{maskProgramPathInImage}, pod.AppendNew(a.Volumes, filter.Volumes...)
-		case c.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError: // the kubelet would copy its log to the status
+		default:
+			mayShowSecrets = true
+		}
+		if mayShowSecrets && c.TerminationMessagePolicy == corev1.TerminationMessageFallbackToLogsOnError { // the kubelet would copy its log to the status
 			c.TerminationMessagePolicy = corev1.TerminationMessageReadFile
 		}
 		a.Sidecars = append(a.Sidecars, c)

@@ -2,7 +2,6 @@ package masking
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -80,18 +79,6 @@ func workspaceOptions(d *pod.Draft, c corev1.Container, search bool) (options []
 		options = append(options, "-shared="+validation.InContainer(m.MountPath)+"="+strings.ReplaceAll(m.SubPath, "=", "%3D"))
 	}
 	return options
-}
-
-// UnknownSecrets returns why a run's workspaces may have secrets that it cannot mask, or "".
-func UnknownSecrets(run *crds.TaskRun) string {
-	list := run.Annotations[crds.AnnotationSecretFiles]
-	if secretfiles.HasUnknown(list) {
-		return "an earlier task or its sidecar could not report which secrets it left in the workspace"
-	}
-	if task := secretfiles.ParallelWriter(list); task != "" {
-		return fmt.Sprintf("task %q may leave secrets in the workspace while this task runs (to prevent that, use runAfter, readOnly or another subPath)", task)
-	}
-	return ""
 }
 
 func canWrite(mounts []corev1.VolumeMount) bool {
