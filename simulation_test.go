@@ -474,6 +474,10 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=444127435 workload="storm" chaos=1`,
 		// A step killed by the timeout must not be reported as StepFailed.
 		`seed=110 workload="storm" chaos=1`,
+		// A submitted child is missing and its history has expired, so the run fails fast. The next process gets the history, and must keep the verdict.
+		`seed=139108 workload="controls" chaos=1`,
+		// The replay of a missing child's history gets only old bookmarks. Fail fast may name that child's task (invariant I26).
+		`seed=139109 workload="controls" chaos=1`,
 		// A PipelineRun must start immediately even if the server's clock is an hour ahead.
 		`seed=5 workload="storm" chaos=1 only="server's clock an hour ahead: at about 37m30s" only="user run: red/pipe-2"`,
 	} {
@@ -667,6 +671,9 @@ func TestFaultScenariosBreakNoInvariant(t *testing.T) {
 				var text bytes.Buffer
 				r.Explain(&text, revision())
 				t.Errorf("%.20000s", text.String())
+			}
+			if counts := r.Facts.Counts; counts["last_create_ms"] > 0 { // a scenario in which runs wait for a quota
+				t.Log(counts)
 			}
 			if f := r.Facts.Flood; f.Waiting > 0 {
 				t.Logf("with a backlog of %d runs that take %s each, the run in another namespace got its pod after %s", f.Waiting, f.Service, f.Wait)

@@ -16,7 +16,7 @@ type visibility struct {
 	// failedUnobserved lists the tasks for which this happened: a controller process created the task's TaskRun and crashed. The next process then marked the
 	// TaskRun as failed before it had seen the PipelineRun.
 	failedUnobserved []string
-	untraced         []string // the values of crds.StatusChildrenSubmitted whose history was lost
+	untraced         map[string]string // the task of each submitted child that did not exist when its history was lost, by the child's name
 
 	// The remaining fields apply to a child run.
 	creator         string
@@ -95,16 +95,38 @@ func (f *Facts) seeChildHistoryRequest(e apiserver.Exchange) {
 	for _, p := range f.PipelineRuns {
 		if p.Key == keyOf(e.Key.Namespace, name) && !p.hasEnded() {
 			p.disturb("its children's history was lost")
-			p.untraced = append(p.untraced, p.pipelineRun().Status.Annotations[crds.StatusChildrenSubmitted])
+			p.seeLostHistory(e.Resource)
 		}
 	}
+}
+
+func (r *Run) seeLostHistory(resource string) {
+	for line := range strings.Lines(r.pipelineRun().Status.Annotations[crds.StatusChildrenSubmitted]) {
+		words := strings.Split(line, ",")
+		if kind, name, task := words[0], words[1], words[2]; strings.ToLower(kind)+"s" == resource && !r.hadChild(name) {
+			r.untraced = merged(r.untraced, map[string]string{name: task})
+		}
+	}
+}
+
+func (r *Run) hadChild(name string) bool {
+	return slices.ContainsFunc(r.children, func(c *Run) bool { return c.Key.Name == name })
+}
+
+// failedUntraced reports whether a task counts as failed because the history of a missing child was lost. The status must name that child.
+func (r *Run) failedUntraced(task string) bool {
+	status := r.pipelineRun().Status
+	names := strings.Fields(status.Annotations[crds.StatusUntraced])
+	for _, ref := range status.ChildReferences {
+		names = append(names, ref.Name)
+	}
+	return slices.ContainsFunc(names, func(name string) bool { return r.untraced[name] == task })
 }
 
 // untracedReferences counts the entries of status.childReferences that name no child, but a submitted one whose history was lost.
 func (r *Run) untracedReferences() int {
 	return count(r.pipelineRun().Status.ChildReferences, func(ref crds.ChildStatusReference) bool {
-		existed := slices.ContainsFunc(r.children, func(c *Run) bool { return c.Key.Name == ref.Name })
-		return !existed && strings.Contains(strings.Join(r.untraced, "\n"), ref.Kind+","+ref.Name+",")
+		return !r.hadChild(ref.Name) && r.untraced[ref.Name] != ""
 	})
 }
 

@@ -72,6 +72,9 @@ func (c checker) checkFailFastOutcome(p *Run) {
 	}
 	first, invalid, s := p.firstFailure(), p.invalidTask(), p.state()
 	if first == nil && invalid == "" {
+		if len(p.untraced) > 0 && strings.Contains(s.Message, "failed first") && p.namedFailure(s.Message) == "" {
+			c.reportf("%s ends with %s, but does not count that task as failed", p, s)
+		}
 		return
 	}
 	for _, t := range p.spec().Finally {
@@ -146,10 +149,13 @@ func (r *Run) invalidTask() string {
 func (r *Run) namedFailure(message string) string {
 	message, _, _ = strings.Cut(message, `; task "`) // drop the end of the message if it is about workspace files, because it may name any task
 	named := filtered(r.spec().Tasks, func(t crds.PipelineTask) bool { return mentions(message, t.Name) })
-	if len(named) != 1 || !slices.ContainsFunc(r.failures(), func(c *Run) bool { return c.task == named[0].Name }) {
+	if len(named) != 1 {
 		return ""
 	}
-	return named[0].Name
+	if task := named[0].Name; r.failedUntraced(task) || slices.ContainsFunc(r.failures(), func(c *Run) bool { return c.task == task }) {
+		return task
+	}
+	return ""
 }
 
 func mentions(message, task string) bool {

@@ -34,6 +34,7 @@ func Scenarios() []Workload {
 		{Name: hangs, Duration: 12 * time.Minute, Users: oneHangs, check: othersAreNotDelayed},
 		{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
 		{Name: "only a watch shows a child", Duration: 2 * time.Minute, Users: childSeenOnlyInWatch},
+		{Name: LostChildHistory, Duration: 3 * time.Minute, Users: losesChildHistory, check: untracedChildIsExplained},
 		{Name: PodsGoLate, Duration: 4 * time.Minute, Users: podsGoLate, PodFaults: podFault("a-pod", "deleted", 3*time.Second)},
 		lostFiles(),
 		lateReports(),
@@ -287,6 +288,39 @@ func childSeenOnlyInWatch(w *World) {
 		over()
 		w.rejects(0, 15*time.Second, "503", accessesRun, shuttingDown())
 		w.run("taskruns", "blue", "p-a").delete()
+	})
+}
+
+// LostChildHistory names the scenario in which a missing child makes a run fail fast, and only the next process could see that it never existed.
+const LostChildHistory = "a child's history is lost once"
+
+// losesChildHistory kills the controller before it creates a TaskRun. The second process gets no history of that TaskRun, and is killed
+// before it cancels the other task. The third process could get the history.
+func losesChildHistory(w *World) {
+	m := pipelineRun(pipelineTask("a", "sleep=30m"), pipelineTask("b")).with(crds.AnnotationFailFast, "true")
+	w.submits(soon, "blue", "p", m.expecting(Expect{Reason: "Failed", Controls: &ExpectedControls{FailFast: true}}))
+	injectOnce := func(kind string, verdict apiserver.Verdict, verb, name string) {
+		matches := func(r apiserver.Request) bool {
+			return isController(r.Actor) && r.Verb == verb && r.Resource == "taskruns" && r.Subresource == "" && r.Key == keyOf("blue", name)
+		}
+		over := w.forbid(kind, matches, verdict)
+		w.afterNext(func(e apiserver.Exchange) bool { return matches(e.Request) }, 0, func(apiserver.Exchange) { over() })
+	}
+	injectOnce("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "create", "p-b")
+	injectOnce("410 when a watch opens", apiserver.Verdict{Reject: apierrors.NewResourceExpired("too old resource version")}, "watch", "")
+	injectOnce("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "patch", "p-a")
+}
+
+func untracedChildIsExplained(c checker) {
+	c.onEnd(func() {
+		if kills := c.Faults["killed before a write is sent"]; kills != 2 {
+			c.reportf("the controller was killed %d times, want 2", kills)
+		}
+		for _, p := range c.PipelineRuns {
+			if want := `"p-b" is missing, and nothing shows whether it ran`; !strings.Contains(p.state().Message, want) {
+				c.reportf("%s ends with %s, want a message that contains %q", p, p.state(), want)
+			}
+		}
 	})
 }
 

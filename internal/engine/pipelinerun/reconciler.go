@@ -101,7 +101,7 @@ func (r *Reconciler) newPass(key types.NamespacedName) (p *Pass, bypassCache boo
 	p.unused, p.childRejected = r.store.unusedSubmissions(key), last.childRejected
 	p.Observation = planner.Observation{
 		Run: last.run, Index: last.dagIndex, Gone: last.deletedChildren, Confirmed: last.confirmedByAPIServer, AllChildrenKnown: last.allChildrenKnown,
-		Results: last.results, Rejected: planner.Rejections{},
+		Untraced: last.untraced, Results: last.results, Rejected: planner.Rejections{},
 		Definitions: check.Definitions{Tasks: map[string]check.LocalTask{}, Remote: map[string]check.Remote{}, Pipelines: map[types.NamespacedName]error{}},
 	}
 	if p.Gone == nil {

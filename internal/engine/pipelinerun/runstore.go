@@ -32,6 +32,7 @@ type decodedRun struct {
 	childSnapshots       []childSnapshot
 	confirmedByAPIServer bool            // this process wrote this version of the run or read it from the API server
 	deletedChildren      map[string]bool // children that the API server no longer has; ignored for a child that reappears in the cache
+	untraced             []string
 	allChildrenKnown     bool
 	childRejected        bool
 	kept                 notes.Set
@@ -106,7 +107,7 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 	var scheduling controls.Scheduling
 	// Keep a decoded copy only if this controller manages the run. Other runs are not reconciled on completion, so their copy would leak.
 	if p.Run != nil && p.isManaged() && !p.Run.IsDone() && p.DecodeErr == nil {
-		decoded = &decodedRun{p.Run, p.Index, p.childSnapshots, p.Confirmed, p.Gone, p.AllChildrenKnown, p.childRejected, p.Kept, nil}
+		decoded = &decodedRun{p.Run, p.Index, p.childSnapshots, p.Confirmed, p.Gone, p.Untraced, p.AllChildrenKnown, p.childRejected, p.Kept, nil}
 		scheduling = controls.Of(p.Run)
 		if scheduling.HasLimits() {
 			decoded.results = p.Results

@@ -17,6 +17,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
+	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/runclient"
 )
 
@@ -143,7 +144,9 @@ func (p *Pass) observeSubmissions(ctx context.Context) error {
 	for _, s := range p.missingSubmissions().sorted() {
 		if !p.Gone[s.Name] {
 			history, read := histories[[2]string{s.Kind, s.since}]
-			if !read {
+			if runinfo.IsUntraced(p.Run, s.Name) {
+				history = childHistory{} // the run has acted on this child's failure, so that verdict stands
+			} else if !read {
 				var err error
 				if history, err = p.readChildHistory(ctx, s); err != nil {
 					return err

@@ -32,6 +32,22 @@ func edgeMutations() []Mutation {
 			Plans: []simulation.Plan{{Seed: seed, Workload: "one step", Crash: &simulation.Crash{Write: 1, When: apiserver.AfterResponse}}},
 			Old:   `if errors.Is(err, runclient.ErrNoHistory) ||`, New: `if mutated("history-ignored") || errors.Is(err, runclient.ErrNoHistory) ||`,
 		},
+		{ // I26 allows fail fast to name the task of a missing child if its history is lost, and the status says so.
+			Name: "traced-child-fails-fast", Description: "a run fails fast for a missing child, although the history shows no child", CaughtBy: "I26",
+			Dir:   "internal/engine/pipelinerun",
+			Plans: []simulation.Plan{{Seed: seed, Workload: "controls: fail fast", Crash: &simulation.Crash{Write: 3, When: apiserver.AfterResponse}}},
+			Old:   `childHistory{complete: true,`, New: `childHistory{complete: !mutated("traced-child-fails-fast"),`,
+		},
+		{
+			Name: "untraced-not-stored", Description: "a run fails fast for a missing child before its status names that child", CaughtBy: "I26",
+			Dir: "internal/engine/pipelinerun", Plans: workloadOnly(simulation.LostChildHistory),
+			Old: `if !runinfo.IsUntraced(p.Run, name) {`, New: `if !runinfo.IsUntraced(p.Run, name) && !mutated("untraced-not-stored") {`,
+		},
+		{
+			Name: "untraced-verdict-dropped", Description: "a run that has failed fast for a missing child later reports that task as skipped", CaughtBy: "I26",
+			Dir: "internal/engine/pipelinerun", Plans: workloadOnly(simulation.LostChildHistory),
+			Old: `if runinfo.IsUntraced(p.Run, s.Name) {`, New: `if runinfo.IsUntraced(p.Run, s.Name) && !mutated("untraced-verdict-dropped") {`,
+		},
 		{ // I16 allows a PipelineRun to fail if the API server has no history of its missing children.
 			Name: "child-history-ignored", Description: "a crash just before a child is created fails its task, although the history shows no child",
 			CaughtBy: "I16", Dir: "internal/engine/pipelinerun", Compare: true,

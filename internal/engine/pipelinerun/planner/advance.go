@@ -26,6 +26,12 @@ import (
 
 // advanceRun plans the next step of a run that has started.
 func (p *Planner) advanceRun() Plan {
+	for _, name := range p.Untraced {
+		if !runinfo.IsUntraced(p.Run, name) { // a later process may get the history, but cannot undo what follows from this failure
+			all := strings.TrimSpace(p.Run.Status.Annotations[crds.StatusUntraced] + " " + name)
+			return p.storeThenAdvance(map[string]string{crds.StatusUntraced: all})
+		}
+	}
 	if hasOverdueCustomRuns(&p.Observation, p.Now) {
 		if !p.ChildrenListed && p.Run.Status.FinallyStartTime == nil {
 			return Plan{Why: "a custom task has not stopped, or the cache is stale", Kinds: allChildKinds()}

@@ -227,7 +227,7 @@ func (p *Planner) LoadPipeline(spec *crds.PipelineSpec) *failure.Failure {
 func (p *Planner) StatusBuilder() *runstatus.Builder {
 	return &runstatus.Builder{
 		Run: p.Run, DAG: p.DAG, Now: p.Now, DefaultTimeout: p.Config.DefaultTimeout, Verification: p.Lookup.Condition,
-		CancelNote: p.CancelNote, Untraced: p.Untraced, Reports: p.Config.Reports,
+		CancelNote: p.CancelNote, Reports: p.Config.Reports,
 	}
 }
 

@@ -42,6 +42,11 @@ func IsNested(run *crds.PipelineRun) bool {
 	return parent != nil && parent.Kind == crds.KindPipelineRun
 }
 
+// IsUntraced reports whether crds.StatusUntraced lists a child.
+func IsUntraced(run *crds.PipelineRun, child string) bool {
+	return slices.Contains(strings.Fields(run.Status.Annotations[crds.StatusUntraced]), child)
+}
+
 // IsEndingGracefully reports whether spec.status ends the run but lets its finally tasks run.
 func IsEndingGracefully(run *crds.PipelineRun) bool {
 	return run.IsGracefullyCancelled() || run.IsGracefullyStopped()

@@ -2,7 +2,6 @@ package runstatus
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"millrace/crds"
@@ -166,7 +165,7 @@ func (b *Builder) describeDeletedChildren() string {
 		for _, r := range t.Runs {
 			if (r.Child == nil || r.Child.UID == "" && b.DAG.Gone[r.Name]) && t.State.Unsuccessful() && out.Len() < 500 {
 				fate := "was deleted before the PipelineRun completed"
-				if slices.Contains(b.untraced(), r.Name) {
+				if runinfo.IsUntraced(b.Run, r.Name) {
 					fate = "is missing, and nothing shows whether it ran, so it was not created again"
 				}
 				fmt.Fprintf(&out, "; %s %q %s", r.Kind, r.Name, fate)

@@ -15,7 +15,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/base/collect"
 	"millrace/internal/engine/describe"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -33,7 +32,6 @@ type Builder struct {
 	DefaultTimeout time.Duration
 	Verification   *crds.Condition           // the condition that reports signature verification, if any
 	CancelNote     string                    // why a feature cancelled the run, if one did
-	Untraced       []string                  // new entries for crds.StatusUntraced
 	Reports        []func(*Builder, *Report) // the hooks with which optional features add to the status
 
 	// NeedsResults is set by a hook whose part of a failed run's status depends on DAG.NeededResults.
@@ -55,20 +53,11 @@ func (b *Builder) finish(r *Report) crds.PipelineRunStatus {
 	}
 	if r.Final {
 		delete(r.Status.Annotations, crds.StatusUntraced)
-	} else if len(b.Untraced) > 0 {
-		r.Status.Annotations = collect.Merged(r.Status.Annotations, map[string]string{crds.StatusUntraced: strings.Join(b.untraced(), " ")})
 	}
 	for _, report := range b.Reports {
 		report(b, r)
 	}
 	return b.setCondition(r.Status, r.Condition)
-}
-
-// untraced returns the names of the missing children that may never have been created.
-func (b *Builder) untraced() []string {
-	names := append(strings.Fields(b.Run.Status.Annotations[crds.StatusUntraced]), b.Untraced...)
-	slices.Sort(names)
-	return slices.Compact(names)
 }
 
 // Equal compares statuses without observedGeneration, which alone does not justify a write.
