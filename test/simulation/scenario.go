@@ -26,6 +26,9 @@ func Scenarios() []Workload {
 		// Reject the pod for only 45 s. The run would fail if its ServiceAccount were missing for a minute.
 		refusal("ServiceAccount", noServiceAccount(), 45*time.Second, waitsAndSaysWhy("service account")),
 		refusal("namespace", namespaceTerminating("blue"), time.Minute, failsAndSaysWhy("being terminated", 0)),
+		quotaWait("pods", lasting(time.Second), 1),
+		quotaWait("taskruns", oneTask(), 0),
+		quotaWait("persistentvolumeclaims", oneTask().withSharedVolume(), 10), // one for each attempt, because PVCs are not cached
 		{Name: FloodScenario, Duration: soon + 5*time.Second, Users: flood, brief: true, quick: true, check: namespacesAreFair},
 		{Name: "refers to what is not there", Duration: time.Minute, Users: missingReferences},
 		{Name: "retry after a rejected pod", Duration: 2 * time.Minute, Users: retriesRejectedPod},

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"fmt"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -116,4 +117,57 @@ func (w *World) fullQuota() {
 	w.forbid("the quota is used up", again, apiserver.Verdict{Reject: statusError(403, metav1.StatusReasonForbidden,
 		`persistentvolumeclaims "x" is forbidden: exceeded quota: claims, requested: persistentvolumeclaims=1, `+
 			`used: persistentvolumeclaims=1, limited: persistentvolumeclaims=1`)})
+}
+
+// In the scenarios of quotaWait, this many runs wait this long for a ResourceQuota.
+const (
+	quotaWaiters = 40
+	quotaWaitFor = 100 * time.Second
+)
+
+// quotaWait returns a scenario in which a ResourceQuota on resource keeps runs waiting. While a run waits, the controller may make at most
+// maxReads reads for it.
+func quotaWait(resource string, m manifest, maxReads int) Workload {
+	m.expect.Work += quotaWaitFor + maxCreateBackoff
+	users := func(w *World) {
+		w.Server.SetQuota("blue", resource, 0)
+		w.record(func(f *Facts) { f.Faults["quota exceeded for a while"]++ })
+		for i := range quotaWaiters {
+			w.submits(soon, "blue", fmt.Sprint("waits-", i), m)
+		}
+		w.Agenda.After(soon+quotaWaitFor, func() { w.Server.SetQuota("blue", resource, ampleQuota) })
+	}
+	return Workload{Name: "waiting for a quota on " + resource, Duration: 3 * time.Minute, Users: users, check: waitsCheaply(resource, maxReads)}
+}
+
+// maxCreateBackoff is the longest time between two attempts to create a rejected object.
+const maxCreateBackoff = 30 * time.Second
+
+// waitsCheaply checks the number of reads in a quotaWait scenario, and that each run continues at its next attempt after the quota is raised.
+func waitsCheaply(resource string, maxReads int) func(checker) {
+	return func(c checker) {
+		lifted, admitted := c.start.Add(soon+quotaWaitFor), 0
+		reads := func(e apiserver.Exchange) bool {
+			return isController(e.Actor) && (e.Verb == "get" || e.Verb == "list") && e.Key.Namespace == "blue" && e.At.Before(lifted)
+		}
+		c.on(reads, func(apiserver.Exchange) { c.Counts["reads_while_waiting"]++ })
+		c.on(created, func(e apiserver.Exchange) {
+			if e.Resource == resource && e.At.Sub(lifted) <= maxCreateBackoff+promptly {
+				admitted++
+				c.Counts["last_create_ms"] = int(e.At.Sub(lifted).Milliseconds())
+			}
+		})
+		c.onEnd(func() {
+			if got := c.Counts["reads_while_waiting"]; got > quotaWaiters*maxReads {
+				c.reportf("%d runs that waited for a quota made %d reads in %s, want at most %d each", quotaWaiters, got, quotaWaitFor, maxReads)
+			}
+			if admitted != quotaWaiters {
+				c.reportf("%d of %d %s were created within %s after the quota was raised", admitted, quotaWaiters, resource, maxCreateBackoff)
+			}
+		})
+	}
+}
+
+func oneTask() manifest {
+	return pipelineRun(pipelineTask(firstTask)).expecting(Expect{Reason: succeeded, Runs: once(firstTask)})
 }

@@ -171,11 +171,11 @@ func (p *Pass) deletePod(ctx context.Context, a planner.DeletePod) (resourceVers
 }
 
 // confirmRunUnchanged returns a Conflict if the run has changed on the API server. It is called
-// before a pod is deleted, because a deletion that was based on a stale run cannot be undone.
+// before a pod is deleted or a PVC is created, because those requests cannot have a precondition on the run.
 func (p *Pass) confirmRunUnchanged(ctx context.Context) error {
 	current, err := p.API.GetTaskRun(ctx, p.Key)
 	if err != nil {
-		return fmt.Errorf("cannot get the latest TaskRun, so its pod was not deleted: %w", err)
+		return fmt.Errorf("get the latest TaskRun: %w", err)
 	}
 	if current.ResourceVersion != p.Run.ResourceVersion {
 		return apierrors.NewConflict(schema.GroupResource{Group: crds.Group, Resource: crds.ResourceTaskRuns},
@@ -254,15 +254,17 @@ func (p *Pass) tryPod(ctx context.Context, pod *corev1.Pod) (replan bool, err er
 }
 
 // podNotCreated records a rejection for the next plan. It first checks whether the pod already exists, because the API server runs
-// admission before it detects a duplicate name.
+// admission before it detects a duplicate name. One such check is enough for a run that only repeats a dry run while it waits for quota.
 func (p *Pass) podNotCreated(ctx context.Context, pod *corev1.Pod, err error) (replan bool, _ error) {
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		return true, p.RereadPod(ctx)
 	case call.IsAnswer(err), rejection.WebhookAway(err):
 		p.rejected = currentAttempt(p.Run)
-		if readErr := p.RereadPod(ctx); readErr != nil {
-			return false, readErr
+		if keepsWaiting := p.podWasAbsent && !planner.PodSubmitted(p.Run) && planner.IsQuotaExceeded(err); !keepsWaiting {
+			if readErr := p.RereadPod(ctx); readErr != nil {
+				return false, readErr
+			}
 		}
 		if p.Pod == nil && p.Waiting == nil {
 			p.recordRejectedPod(pod, err)
@@ -289,6 +291,12 @@ func (p *Pass) recordRejectedPod(pod *corev1.Pod, err error) {
 // run's UID. After a rejection it checks whether the PVC already exists, because the API server
 // checks quota before it detects a duplicate name.
 func (p *Pass) createClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) (replan bool, err error) {
+	if p.runNotReread {
+		if err := p.confirmRunUnchanged(ctx); err != nil {
+			return false, err
+		}
+		p.runNotReread = false
+	}
 	err = p.API.CreateClaim(ctx, claim)
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):

@@ -36,6 +36,8 @@ func (p *Pass) observe(ctx context.Context) error {
 		p.r.parts.Gate.Clear(p.Key)
 	case p.inCreateBackoff(time.Now()):
 		return nil // the run is waiting to retry a rejected pod, so skip the remaining reads
+	case p.stillWaitsForQuota():
+		p.podWasAbsent, p.runNotReread = true, true
 	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil:
 		if err := p.rereadRun(ctx); err != nil || p.Run == nil {
 			return err
@@ -84,6 +86,14 @@ func (p *Pass) observeRun(ctx context.Context, fromServer bool) (err error) {
 // inCreateBackoff reports whether the run is waiting to retry a rejected pod creation.
 func (p *Pass) inCreateBackoff(now time.Time) bool {
 	return p.NotBefore.After(now) && p.Run.Status.TaskSpec != nil && !p.Run.IsCancelled()
+}
+
+// stillWaitsForQuota reports whether the run is unchanged since a ResourceQuota rejected its pod. The next attempt needs no read of the run:
+// it is a dry run, and a real pod follows only after a status write, which fails if the cached run is stale.
+func (p *Pass) stillWaitsForQuota() bool {
+	b := p.store.getActiveState(p.Key).backoff
+	return b.attempt == currentAttempt(p.Run) && b.overQuotaAt != "" && b.overQuotaAt == p.Run.ResourceVersion &&
+		p.Pod == nil && p.Waiting == nil && !planner.PodSubmitted(p.Run)
 }
 
 // SetPod records the pod that has the attempt's pod name, as either Pod or Waiting.

@@ -100,6 +100,8 @@ type Pass struct {
 	plannedAt      time.Time
 	rejected       attemptID // the attempt whose pod the API server has rejected in this pass
 	imageVolumeErr error     // the error with which the API server rejected a pod that had an image volume
+	podWasAbsent   bool      // an earlier reconcile found no pod on the API server, and none has been submitted since
+	runNotReread   bool      // Run has no pod and comes from the cache, so a write without a precondition must confirm it first
 }
 
 func (r *Reconciler) newPass(key types.NamespacedName) *Pass {

@@ -60,10 +60,12 @@ type createBackoff struct {
 	attempt attemptID
 	length  time.Duration
 	until   time.Time
+
+	overQuotaAt string // the run's resource version, if a ResourceQuota rejected the pod and the API server had none of that name
 }
 
 func (a *activeRun) backOff(attempt attemptID, length time.Duration) {
-	a.backoff = createBackoff{attempt, length, time.Now().Add(length)}
+	a.backoff = createBackoff{attempt: attempt, length: length, until: time.Now().Add(length)}
 }
 
 // finishedRun identifies the resource version at which a completed run needed no more work.
@@ -169,6 +171,9 @@ func (m *runStore) recordCreateBackoff(key types.NamespacedName, p *Pass, result
 	if p.CreateErr != nil && result.RequeueAfter > 0 {
 		m.updateActiveState(key, func(a *activeRun) {
 			a.backOff(currentAttempt(p.Run), result.RequeueAfter)
+			if p.rejected == a.backoff.attempt && planner.IsQuotaExceeded(p.CreateErr) {
+				a.backoff.overQuotaAt = p.Run.ResourceVersion
+			}
 		})
 	}
 }

@@ -102,7 +102,8 @@ func copySecretVariables(c corev1.Container) (env []corev1.EnvVar, from []corev1
 // measureBeforePod replaces a plan that would create a pod with a copy of a Secret whose size is unknown.
 func measureBeforePod(pl *planner.Planner, p planner.Plan) planner.Plan {
 	known := notes.Get[largeSecrets](pl.Notes)
-	if known == nil || pl.Built == nil {
+	isDryRun := func(a planner.Action) bool { _, ok := a.(planner.TryPod); return ok } // it starts no process, so the size does not matter
+	if known == nil || pl.Built == nil || slices.ContainsFunc(p.Actions, isDryRun) {
 		return p
 	}
 	var unknown measureSecrets
