@@ -470,7 +470,8 @@ func TestLogIsNotQuotedIfASecretsPlaceIsNotKnown(t *testing.T) {
 			for _, name := range []string{"run", "run-test"} {
 				for _, format := range []string{"", "json", "yaml"} {
 					var out strings.Builder
-					require.NoError(t, Print(t.Context(), c.store(), Target{Namespace: "ci", Name: name}, Options{Format: format, LogLines: 5, Width: 300}, &out))
+					opts := Options{Format: format, LogLines: 5, Width: 300}
+					require.NoError(t, Print(t.Context(), c.store(), Target{Namespace: "ci", Name: name}, opts, &out))
 					got := strings.Join(strings.Fields(out.String()), " ")
 					_, logRequests := c.takeRequests()
 					if quoted := tc.why == ""; strings.Contains(got, secret) != quoted || (len(logRequests) > 0) != quoted {
