@@ -2,7 +2,7 @@
 //
 //	make tour           plays the whole tour
 //	make tour STEP=1    waits for Enter after each step, except during the server outage
-//	make tour WEB=1     serves the tour in a browser, next to the live debug page
+//	make tour WEB=1     serves the tour in a browser, with the contents of each stage
 //
 // life.txt supplies the narration and commands. Its recorded output is used only by the tests.
 package main

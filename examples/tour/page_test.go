@@ -27,15 +27,15 @@ func node(t *testing.T, args ...string) string {
 
 func TestBackShowsEarlierScenesWithoutPlayingThemAgain(t *testing.T) {
 	require.Equal(t, node(t, "testdata/buttons.js", "next", "back", "next", "back", "next", "Enter", "ArrowLeft", "back", "ArrowRight"),
-		`next: 1 shown, 1 played, next
-back: 1 shown, 1 played, next
-next: 2 shown, 2 played, back,next
-back: 1 shown, 2 played, next (still at scene 2)
-next: 2 shown, 2 played, back,next
-Enter: 3 shown, 3 played, back
-ArrowLeft: 2 shown, 3 played, back,next (still at scene 3)
-back: 1 shown, 3 played, next (still at scene 3)
-ArrowRight: 2 shown, 3 played, back,next (still at scene 3)
+		`next: 1 shown, 1 played, next, cache @1
+back: 1 shown, 1 played, next, cache @1
+next: 2 shown, 2 played, back,next, cache @2
+back: 1 shown, 2 played, next, cache @1
+next: 2 shown, 2 played, back,next, cache @2
+Enter: 3 shown, 3 played, back, cache @3
+ArrowLeft: 2 shown, 3 played, back,next, cache @2
+back: 1 shown, 3 played, next, cache @1
+ArrowRight: 2 shown, 3 played, back,next, cache @2
 `)
 }
 

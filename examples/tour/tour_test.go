@@ -2,10 +2,12 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"millrace/test/stagetest"
 	"millrace/test/util/require"
@@ -44,6 +46,18 @@ func TestTourPrintsGoldenOutput(t *testing.T) {
 		if got != written {
 			t.Errorf("got:\n%s\nwant:\n%s", got, written)
 		}
+	})
+}
+
+// After a long watch, a reflector would relist without a backoff, and the tour could not stop at the 410.
+func TestSlowReaderSeesTheSameTour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		stdin := &enterReader{out: &out, delay: 10 * time.Minute}
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Hour)
+		defer cancel()
+		require.NoError(t, (terminalPlayer{out: &out, stdin: bufio.NewReader(stdin)}).play(ctx, tourScript))
+		require.Equal(t, words(strings.ReplaceAll(out.String(), "Enter ↵ ", "")), goldenText(t))
 	})
 }
 
@@ -89,12 +103,14 @@ func TestInteractiveTourDoesNotWaitForEnterWhileServerIsDown(t *testing.T) {
 
 // enterReader is a fake stdin. At each prompt, it records the output so far and presses Enter.
 type enterReader struct {
-	out  *strings.Builder
-	seen []string
+	out   *strings.Builder
+	seen  []string
+	delay time.Duration
 }
 
 func (r *enterReader) Read(p []byte) (int, error) {
 	r.seen = append(r.seen, r.out.String())
+	time.Sleep(r.delay)
 	p[0] = '\n'
 	return 1, nil
 }

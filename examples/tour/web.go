@@ -28,7 +28,7 @@ var pageCSS []byte
 //go:embed page/tour.js
 var pageJS []byte
 
-// A webTour shows the tour next to the pipeline's live debug page. All browsers share its progress.
+// A webTour shows each scene next to what the stages contained after it. All browsers share its progress.
 type webTour struct {
 	fakeCluster *stagetest.World
 	scenes      []scene
@@ -43,6 +43,8 @@ type sceneJSON struct {
 	Sentences []string `json:"sentences"`
 	Command   string   `json:"command"`
 	Output    []string `json:"said"`
+
+	Contents stagetest.Contents `json:"contents"`
 }
 
 type progressJSON struct {
@@ -99,12 +101,12 @@ func (s *webTour) handler(ctx context.Context) http.Handler {
 		}
 		s.writeProgress(w)
 	})
-	mux.Handle("GET /debug/", allowFraming(s.debugPage))
+	mux.Handle("GET /debug/", s.debugPage)
 	return mux
 }
 
 // playNext plays the next scene. It plays all scenes of the API server outage at once, because
-// backoff timers would keep running during a pause.
+// backoff timers would keep running during a pause. The page still shows them one at a time.
 func (s *webTour) playNext(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -114,8 +116,10 @@ func (s *webTour) playNext(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.playedScenes = append(s.playedScenes,
-			sceneJSON{scene.stage(), scene.narration, scene.commandText, strings.FieldsFunc(output, func(r rune) bool { return r == '\n' })})
+		s.playedScenes = append(s.playedScenes, sceneJSON{
+			Stage: scene.stage(), Sentences: scene.narration, Command: scene.commandText,
+			Output: strings.FieldsFunc(output, func(r rune) bool { return r == '\n' }), Contents: s.fakeCluster.Contents(),
+		})
 		if !s.fakeCluster.Unavailable() {
 			break
 		}
@@ -131,21 +135,3 @@ func (s *webTour) writeProgress(w http.ResponseWriter) {
 		panic(http.ErrAbortHandler) // the client has disconnected
 	}
 }
-
-// allowFraming lets the tour's page embed the debug page in an iframe.
-func allowFraming(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h.ServeHTTP(&allowFramingWriter{ResponseWriter: w}, r)
-	})
-}
-
-type allowFramingWriter struct{ http.ResponseWriter }
-
-func (f *allowFramingWriter) WriteHeader(code int) {
-	const policy = "Content-Security-Policy"
-	f.Header().Set(policy, strings.Replace(f.Header().Get(policy), "frame-ancestors 'none'", "frame-ancestors 'self'", 1))
-	f.ResponseWriter.WriteHeader(code)
-}
-
-// Unwrap supports http.ResponseController, which the live page's stream needs.
-func (f *allowFramingWriter) Unwrap() http.ResponseWriter { return f.ResponseWriter }

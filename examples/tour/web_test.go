@@ -24,7 +24,7 @@ func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 	}()
 	base := "http://" + listener.Addr().String()
 	client := &http.Client{Timeout: time.Minute}
-	ask := func(method, path string) (string, http.Header) {
+	ask := func(method, path string) string {
 		t.Helper()
 		request, err := http.NewRequestWithContext(ctx, method, base+path, nil)
 		require.NoError(t, err)
@@ -35,10 +35,10 @@ func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 		if err != nil || answer.StatusCode != http.StatusOK {
 			t.Fatalf("%s %s: %s %v: %s", method, path, answer.Status, err, body)
 		}
-		return string(body), answer.Header
+		return string(body)
 	}
 
-	page, _ := ask("GET", "/")
+	page := ask("GET", "/")
 	for _, of := range []string{"tour.css", "tour.js", "debug/pipeline"} {
 		if !strings.Contains(page, of) {
 			t.Errorf("the page has no %s", of)
@@ -48,13 +48,10 @@ func TestWebTourAdvancesThroughScriptOnRequest(t *testing.T) {
 	if strings.Contains(page, "://") {
 		t.Error("the page loads an external resource")
 	}
-	if _, header := ask("GET", "/debug/pipeline"); !strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors 'self'") {
-		t.Errorf("the Content-Security-Policy does not let the tour embed the debug page: %s", header)
-	}
 
 	var story progressJSON
 	for i, want := range []int{1, 2, 3, 5, 6, 6} { // /next skips ahead while the API server is down, and stops at the end of the script
-		told, _ := ask("POST", "/next")
+		told := ask("POST", "/next")
 		require.NoError(t, json.Unmarshal([]byte(told), &story))
 		if len(story.Played) != want {
 			t.Errorf("%d scenes were played after %d times, want %d", len(story.Played), i+1, want)

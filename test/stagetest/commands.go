@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"millrace/reflector"
 	"millrace/test/util/transcript"
 )
 
@@ -16,9 +17,10 @@ type verb func(context.Context, transcript.Command) (string, error)
 // verbs returns the commands that scripts can use.
 func (w *World) verbs() map[string]verb {
 	return map[string]verb{
-		"start":     w.doStart,     // start taskruns|pods [selector=k=v] [via=predicate] [resync=30s]: start an informer
+		"start":     w.doStart,     // start taskruns|pods [selector=k=v] [via=predicate] [resync=30s] [always-back-off]: start an informer
 		"via":       w.doVia,       // via taskruns|pods [predicate]: replace or remove the handler's predicate
 		"server":    w.doServer,    // server set|delete kind/name …, has RESOURCE, or drop|tear|expire|down|up: change, list or disrupt the server
+		"relist":    w.doRelist,    // relist: after "server up until-410", wait until the reflectors have listed again
 		"step":      w.doStep,      // step taskruns|pods [all]: the indexer takes an entry out of the FIFO
 		"show":      w.doShow,      // show deltas|stripped|cache taskruns, queue, index pods owner=taskrun/a
 		"resync":    w.doResync,    // resync taskruns: trigger a resync
@@ -59,13 +61,16 @@ func (w *World) doStart(ctx context.Context, c transcript.Command) (string, erro
 	if err != nil {
 		return "", err
 	}
-	var resync time.Duration
+	cfg := reflector.Config{LabelSelector: c.Value("selector")}
+	if c.Has("always-back-off") { // otherwise a reflector retries at once after a long watch, so the output would depend on a reader's pace
+		cfg.HealthyAfter, cfg.WatchTimeout = 24*time.Hour, 24*time.Hour
+	}
 	if text := c.Value("resync"); text != "" {
-		if resync, err = time.ParseDuration(text); err != nil {
+		if cfg.ResyncPeriod, err = time.ParseDuration(text); err != nil {
 			return "", err
 		}
 	}
-	return "", w.start(ctx, r, c.Value("selector"), c.Value("via"), resync)
+	return "", w.start(ctx, r, c.Value("via"), cfg)
 }
 
 func (w *World) doVia(_ context.Context, c transcript.Command) (string, error) {
@@ -78,6 +83,11 @@ func (w *World) doVia(_ context.Context, c transcript.Command) (string, error) {
 		return "", err
 	}
 	return "", w.handle(r, of, c.Word(1))
+}
+
+func (w *World) doRelist(context.Context, transcript.Command) (string, error) {
+	w.atGone = false
+	return "", nil
 }
 
 func (w *World) doStep(ctx context.Context, c transcript.Command) (string, error) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/types"
@@ -36,6 +37,7 @@ type informer struct {
 	// The reflector's last reported state, guarded by World.mu.
 	state   reflector.State
 	version string // the last resourceVersion that the reflector observed
+	failure error  // the reason for the current backoff, once it has been printed
 
 	lastKey types.NamespacedName // key of the last event; used only by the reflector's goroutine
 }
@@ -99,7 +101,7 @@ func predicates() map[string]predicate.Func {
 
 // start starts the informer for a resource. If the predicate passes, a TaskRun event enqueues the TaskRun and a
 // pod event enqueues the pod's owners.
-func (w *World) start(ctx context.Context, r resource, selector, via string, resync time.Duration) error {
+func (w *World) start(ctx context.Context, r resource, via string, cfg reflector.Config) error {
 	client, err := w.client(r.version)
 	if err != nil {
 		return fmt.Errorf("client of %s: %w", r.name, err)
@@ -109,9 +111,8 @@ func (w *World) start(ctx context.Context, r resource, selector, via string, res
 	c.byFirst = indexer.AddIndex(c.store, "first-owner", firstOwner)
 	c.byLabel = indexer.AddIndex(c.store, "label", indexer.Label("app"))
 	c.fifo = fifo.New(c.store, fifo.Config{Transform: transform.Default()})
-	c.source = reflector.New(client, r.name, sink{c.fifo, c}, reflector.Config{
-		Kind: r.kind, LabelSelector: selector, ResyncPeriod: resync, Rand: rand.NewPCG(1, 2), Trace: view.Source(w.tracing(r.name, c)),
-	})
+	cfg.Kind, cfg.Rand, cfg.Trace = r.kind, rand.NewPCG(1, 2), view.Source(w.tracing(r.name, c))
+	c.source = reflector.New(client, r.name, sink{c.fifo, c}, cfg)
 	view.Attach(c.source, c.fifo, c.store)
 	if err := w.handle(r, c, via); err != nil {
 		return err
@@ -166,6 +167,9 @@ func (w *World) tracing(name string, c *informer) reflector.Trace {
 		},
 		Failed: func(f reflector.Failure) {
 			w.printResourcef("reflector", name, "failed: %v; again in %s", f.Err, f.Wait.Round(time.Millisecond))
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			c.failure = f.Err
 		},
 		Refused:     func(r reflector.Refusal) { w.printResourcef("reflector", name, "refused %s: %v", r.Key, r.Err) },
 		Quarantined: func(r reflector.Refusal) { w.printResourcef("reflector", name, "quarantined %s", r.Key) },
@@ -189,7 +193,7 @@ func (w *World) note(c *informer, state reflector.State) {
 	version := c.source.Status().ResourceVersion
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c.state, c.version = state, version
+	c.state, c.version, c.failure = state, version, nil
 }
 
 // CaughtUp reports whether every reflector has processed and printed all server changes so far. It replaces
@@ -199,10 +203,13 @@ func (w *World) CaughtUp() bool {
 	defer w.mu.Unlock()
 	for name, c := range w.informers {
 		order, err := wire.CompareResourceVersions(c.version, w.newest[name])
-		switch {
-		case w.down && c.state != reflector.BackingOff:
-			return false
-		case !w.down && (c.state != reflector.Watching || err == nil && order < 0):
+		isCaughtUp := c.state == reflector.Watching && (err != nil || order >= 0)
+		if w.down {
+			isCaughtUp = c.failure != nil
+		} else if w.atGone {
+			isCaughtUp = apierrors.IsResourceExpired(c.failure)
+		}
+		if !isCaughtUp {
 			return false
 		}
 	}

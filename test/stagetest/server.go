@@ -42,7 +42,7 @@ func (w *World) doServer(_ context.Context, c transcript.Command) (string, error
 		"tear":   func() { w.server.EndWatches(apiserver.CloseMidEvent) },
 		"expire": w.server.Compact,
 		"down":   func() { w.down = true; w.server.Down() },
-		"up":     func() { w.down = false; w.server.Up() },
+		"up":     func() { w.down, w.atGone = false, c.Has("until-410"); w.server.Up() },
 	}[c.Word(0)]
 	if disturb == nil {
 		return "", fmt.Errorf("unknown subcommand %q: want set, delete, has, drop, tear, expire, down or up", c.Word(0))

@@ -43,8 +43,9 @@ type World struct {
 	gate      *reconcile.Gate
 	enqueued  map[types.NamespacedName]bool // every key that was ever enqueued
 
-	// CaughtUp uses these fields: whether the server is down, and each resource's latest resourceVersion.
+	// CaughtUp uses these fields: whether the server is down, whether the script stops at a 410, and each resource's latest resourceVersion.
 	down   bool
+	atGone bool
 	newest map[string]string
 
 	mu     sync.Mutex
@@ -105,9 +106,9 @@ func (w *World) Start(t *testing.T) transcript.Player {
 	return func(c transcript.Command) (string, error) { return w.Do(t.Context(), c) }
 }
 
-// Unavailable reports whether the fake API server is down. The program examples/tour does not pause for user input
-// during an outage, because the reflectors would keep retrying during the pause.
-func (w *World) Unavailable() bool { return w.down }
+// Unavailable reports whether the fake API server is down, or has rejected a watch that no list has replaced yet. The program
+// examples/tour does not pause for user input then, because the reflectors would keep retrying during the pause.
+func (w *World) Unavailable() bool { return w.down || w.atGone }
 
 // printf adds a line to the current command's output.
 func (w *World) printf(stage, format string, args ...any) {

@@ -2,8 +2,6 @@
 
 const scenes = document.getElementById("scenes");
 const stages = document.getElementById("stages");
-const livePage = document.querySelector("iframe");
-const ahead = document.getElementById("ahead");
 const back = document.getElementById("back");
 const next = document.getElementById("next");
 const progress = document.getElementById("progress");
@@ -24,36 +22,37 @@ function renderScene(scene) {
   return li;
 }
 
-// liveHeading is the ID of the live page's section that contains the current stage.
-let liveHeading = "resources-title";
-
-// scrollLivePage does not use scrollIntoView, which would also scroll this page.
-function scrollLivePage() {
-  const heading = livePage.contentDocument.getElementById(liveHeading);
-  if (heading) livePage.contentWindow.scrollBy(0, heading.getBoundingClientRect().top);
-}
-
 function showStage(names, current) {
   stages.replaceChildren(...names.map((name) => {
     const li = element("li", name);
     if (name === current) li.setAttribute("aria-current", "step");
     return li;
   }));
-  liveHeading = names.indexOf(current) <= names.indexOf("Indexer") ? "resources-title" : "queues-title";
-  scrollLivePage();
+}
+
+// showContents fills each stage's box, and marks how it differs from the scene before.
+function showContents(scene, previous) {
+  for (const id of ["server", "reflector", "fifo", "cache", "queue", "workers"]) {
+    const now = scene?.contents[id] ?? [], before = previous?.contents[id] ?? [], box = document.getElementById(id);
+    box.replaceChildren(
+      ...before.filter((line) => !now.includes(line)).map((line) => element("del", line)),
+      ...now.map((line) => element(before.includes(line) ? "span" : "ins", line)),
+      ...now.length ? [] : [element("i", id === "reflector" ? "not started" : "empty")]);
+    box.parentElement.classList.toggle("current", box.parentElement.dataset.stage === scene?.stage);
+  }
 }
 
 // state is the server's last response. The page shows the first `shown` of its scenes.
 let state = { stages: [], of: 0, played: [] }, shown = 0;
 
-// show displays the first count scenes. Going back does not rewind the pipeline, so the live page stays at the last scene that was played.
+// show displays the first count scenes. Going back does not rewind the pipeline: each scene has the contents that the server read after it.
 function show(count) {
   shown = count;
   showStage(state.stages, state.played[shown - 1]?.stage);
+  showContents(state.played[shown - 1], state.played[shown - 2]);
   while (scenes.children.length > shown) scenes.lastElementChild.remove();
   for (const scene of state.played.slice(scenes.children.length, shown)) scenes.append(renderScene(scene));
   progress.textContent = `scene ${shown} of ${state.of}`;
-  ahead.textContent = shown < state.played.length ? `(still at scene ${state.played.length})` : "";
   back.disabled = shown <= 1;
   next.disabled = shown === state.of;
   next.firstChild.textContent = next.disabled ? "The end " : "Next ";
@@ -61,14 +60,14 @@ function show(count) {
   if (shown > 0) scenes.scrollTop = scenes.lastElementChild.offsetTop;
 }
 
-// request fetches and renders the played scenes, or shows the error.
-async function request(path, options) {
+// request fetches the played scenes and shows at most `limit` of them, or shows the error.
+async function request(path, limit, options) {
   try {
     const response = await fetch(path, options);
     if (!response.ok) throw new Error(await response.text());
     state = await response.json();
     state.played ??= [];
-    show(state.played.length);
+    show(Math.min(limit, state.played.length));
   } catch (error) {
     progress.textContent = `Request failed: ${error.message}`;
   }
@@ -80,7 +79,7 @@ async function playNext() {
   if (shown < state.played.length) return show(shown + 1);
   busy = true;
   progress.textContent = "running…";
-  await request("next", { method: "POST" });
+  await request("next", shown + 1, { method: "POST" });
   busy = false;
 }
 
@@ -99,14 +98,4 @@ document.addEventListener("keydown", (event) => {
     action();
   }
 });
-addEventListener("load", () => {
-  // The live page's panels grow as data arrives, which moves its sections.
-  const live = livePage.contentDocument;
-  let heights = "";
-  new MutationObserver(() => {
-    const before = heights;
-    heights = String(["alarms", "controllers", "resources"].map((id) => live.getElementById(id).offsetHeight));
-    if (heights !== before) scrollLivePage();
-  }).observe(live.body, { childList: true, subtree: true });
-  request("scenes");
-});
+addEventListener("load", () => request("scenes", Infinity));

@@ -3,7 +3,8 @@ const fs = require("fs"), vm = require("vm");
 
 function createElement() {
   const e = {
-    children: [], firstChild: {}, contentDocument: { getElementById() {} }, setAttribute() {}, replaceChildren() {},
+    children: [], firstChild: {}, parentElement: { classList: { toggle() {} }, dataset: {} }, setAttribute() {},
+    replaceChildren(...children) { e.children = children; },
     addEventListener: (type, listener) => { e[type] = listener; },
     append(child) { e.children.push(child); child.remove = () => e.children.splice(e.children.indexOf(child), 1); },
     get lastElementChild() { return e.children.at(-1); },
@@ -12,10 +13,10 @@ function createElement() {
 }
 
 const page = {}, played = [];
-const document = { ...createElement(), createElement, querySelector: createElement, getElementById: (id) => page[id] ??= createElement() };
+const document = { ...createElement(), createElement, getElementById: (id) => page[id] ??= createElement() };
 document.addEventListener = (type, listener) => { document[type] = listener; };
 async function fetch() {
-  played.push({ command: `command ${played.length + 1}` });
+  played.push({ command: `command ${played.length + 1}`, contents: { cache: [`@${played.length + 1}`] } });
   return { ok: true, json: async () => ({ stages: [], of: 3, played: [...played] }) };
 }
 vm.runInNewContext(fs.readFileSync("page/tour.js", "utf8"), { document, fetch, addEventListener() {} });
@@ -26,6 +27,6 @@ vm.runInNewContext(fs.readFileSync("page/tour.js", "utf8"), { document, fetch, a
     else document.keydown({ key: press, preventDefault() {} });
     await new Promise(setImmediate);
     const enabled = ["back", "next"].filter((id) => !page[id].disabled);
-    console.log(`${press}: ${page.scenes.children.length} shown, ${played.length} played, ${enabled} ${page.ahead.textContent}`.trim());
+    console.log(`${press}: ${page.scenes.children.length} shown, ${played.length} played, ${enabled}, cache ${page.cache.children.at(-1).textContent}`);
   }
 })();
