@@ -70,7 +70,7 @@ func toolImage(b *testing.B, language string) v1.Image {
 		return filepath.Dir(filepath.Dir(benchShell(b, "", "realpath $(which "+program+")")))
 	}
 	if language == "go" {
-		return testimage.WithDirectories(b, testimage.Debian(b, []string{"/usr/bin/git", "/bin/bash"}, nil), root("go")+"/bin", root("go"))
+		return testimage.WithDirectories(b, testimage.Debian(b, []string{"/usr/bin/git", "/bin/bash", "/bin/grep"}, nil), root("go")+"/bin", root("go"))
 	}
 	image := testimage.Debian(b, []string{"/usr/bin/env", "/bin/bash", root("node") + "/bin/node"}, map[string]string{
 		"usr/local/bin/npm": "#!/bin/sh\nexec node " + root("npm") + "/bin/npm-cli.js \"$@\"\n",

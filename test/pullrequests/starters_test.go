@@ -88,7 +88,7 @@ func TestStarterGivesEachEventTheRightColourAndCache(t *testing.T) {
 	t.Run("go", func(t *testing.T) {
 		t.Parallel()
 		root := filepath.Dir(filepath.Dir(realPath("go")))
-		image := testimage.WithDirectories(t, testimage.Debian(t, []string{"/usr/bin/git", "/bin/bash"}, nil), root+"/bin", root)
+		image := testimage.WithDirectories(t, testimage.Debian(t, []string{"/usr/bin/git", "/bin/bash", "/bin/grep"}, nil), root+"/bin", root)
 		playStarter(t, "go", "go-build", "hit from pull request", image, map[string]string{
 			"go.mod": "module app\n\ngo 1.24\n",
 			"app_test.go": fmt.Sprintf(`package app

@@ -43,8 +43,9 @@ func goTag(p *project) string {
 }
 
 func goCommands(p *project) (script, error) {
-	const test = "go test -failfast " // the log then ends with the failure
-	s := script{test: test + "./...", ran: `^ok\s+\S+\s+[^[]*$`}
+	// With -failfast, the log ends with the failure. Only -v tells a skipped test from one that passed. Go caches results with both flags.
+	const test = "go test -failfast -v "
+	s := script{test: test + "./...", ran: `\bPASS: .* \([0-9.]+s\)$`, noise: `^ *(=== |--- PASS: |PASS$|FAIL$)`}
 	if !p.has("go.work") {
 		if slices.ContainsFunc(p.andParents(), func(d directory) bool { return d.has("go.work") }) {
 			s.setup = []string{"export GOWORK=off # go.work does not list this module"}

@@ -113,7 +113,8 @@ func mavenCommands(p *project) (script, error) {
 	maven := cmp.Or(wrapper(p, "mvnw", ".mvn/wrapper/maven-wrapper.properties"), "mvn")
 	return script{
 		setup: []string{`export MAVEN_CONFIG= MAVEN_OPTS="-Duser.home=$HOME $MAVEN_OPTS" # the image expects root`},
-		test:  maven + " --batch-mode --no-transfer-progress -Dmaven.test.failure.ignore=false verify", ran: `Tests run: [1-9]`,
+		test:  maven + " --batch-mode --no-transfer-progress -Dmaven.test.failure.ignore=false verify",
+		ran:   `Tests run: [1-9]`, skipped: `Tests run: ([0-9]+),.* Skipped: \1\b`,
 	}, nil
 }
 
@@ -122,6 +123,7 @@ func gradleCommands(p *project) (script, error) {
 	gradle := cmp.Or(wrapper(p, "gradlew", "gradle/wrapper/gradle-wrapper.jar"), "gradle")
 	return script{
 		setup: []string{`export GRADLE_USER_HOME=${GRADLE_USER_HOME:-~/.gradle} # Java ignores HOME`, gradle + " --no-daemon check"},
-		test:  `find . -path '*/test-results/*.xml' -exec grep -ho '<testsuite .* errors="[0-9]*"' {} +`, ran: ` tests="[1-9]`,
+		test:  `find . -path '*/test-results/*.xml' -exec grep -ho '<testsuite .* errors="[0-9]*"' {} +`,
+		ran:   ` tests="[1-9]`, skipped: ` tests=("[0-9]+") skipped=\1`,
 	}, nil
 }

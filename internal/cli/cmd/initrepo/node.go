@@ -95,32 +95,32 @@ func nodeTag(p *project) string {
 	return strconv.Itoa(newest)
 }
 
-// nodeScript runs the script "test" of the project, and those of its members with the command each, which is a format for the name of a script.
-func nodeScript(p *project, each string, install ...string) (script, error) {
+// workspaceCommands are a package manager's commands for a workspace.
+type workspaceCommands struct {
+	list  string // prints the directory of each package, including the root
+	build string // runs the script "build" of each member that has one
+}
+
+// nodeScript runs the script "test" of the project, and that of each member. Each script must run a test.
+func nodeScript(p *project, workspace workspaceCommands, install ...string) (script, error) {
 	manifest, err := readPackage(p.directory)
 	if err != nil {
 		return script{}, err
 	}
-	var tests []string
-	unscripted := p.packagesWithoutScript()
-	if manifest.hasScript("test") {
-		tests = append(tests, p.tool.name+" test")
-	} else if len(unscripted) > 0 {
-		return script{}, fmt.Errorf(`there are tests, but no script "test", for %s`, collect.List(unscripted))
-	}
+	s := script{test: p.tool.name + " test", ran: nodeTestRan, skipped: `\bok [0-9].* # SKIP`}
 	if len(workspacePatterns(p.directory)) > 0 {
-		tests = append(tests, fmt.Sprintf(each, "test"))
+		s.packages = workspace.list
 	}
-	if len(tests) == 0 {
+	unscripted := p.packagesWithoutScript()
+	if !manifest.hasScript("test") && len(unscripted) > 0 {
+		return script{}, fmt.Errorf(`there are tests, but no script "test", for %s`, collect.List(unscripted))
+	} else if !manifest.hasScript("test") && s.packages == "" {
 		return script{}, errors.New(`package.json has no script "test"`)
 	}
 	if manifest.hasScript("build") {
 		install = append(install, p.tool.name+" run build")
 	}
-	s := script{setup: append(install, p.prepareMembers(each, manifest, unscripted)...), test: tests[0], ran: nodeTestRan}
-	if len(tests) > 1 {
-		s.test = "(" + strings.Join(tests, " && ") + ")"
-	}
+	s.setup = slices.Concat(install, p.prepareMembers(workspace.build, manifest, unscripted))
 	if len(unscripted) > 0 {
 		s.note = fmt.Sprintf(`There are tests, but no script "test", for %s. Check that the script in %s runs them.`, collect.List(unscripted), p)
 	}
@@ -128,17 +128,17 @@ func nodeScript(p *project, each string, install ...string) (script, error) {
 }
 
 // prepareMembers builds the members unless the project has its own script for that. It also keeps the script that npm init writes from
-// failing in a member without tests.
-func (p *project) prepareMembers(each string, manifest packageFile, unscripted []string) (commands []string) {
+// failing in a package without tests.
+func (p *project) prepareMembers(build string, manifest packageFile, unscripted []string) (commands []string) {
 	isBuilt := manifest.hasScript("build")
-	for _, member := range p.members {
+	for _, member := range append([]directory{p.directory}, p.members...) {
 		own, _ := readPackage(member) // the package manager reports an error
 		file := path.Join(member.path, "package.json")
 		if own.Scripts["test"] != nil && !own.hasScript("test") && !slices.Contains(unscripted, file) {
 			commands = append(commands, "sed -i '/no test specified/s/exit 1/exit 0/' "+quote("./"+p.relative(file)))
 		}
 		if !isBuilt && own.hasScript("build") {
-			commands, isBuilt = append(commands, fmt.Sprintf(each, "build")), true
+			commands, isBuilt = append(commands, build), true
 		}
 	}
 	return commands
@@ -160,12 +160,16 @@ func (p *project) packagesWithoutScript() (files []string) {
 	return files
 }
 
+func npmWorkspace() workspaceCommands {
+	return workspaceCommands{list: "npm exec --workspaces --include-workspace-root -c pwd", build: "npm run build --workspaces --if-present"}
+}
+
 func npmCommands(p *project) (script, error) {
 	install := "npm install"
 	if p.has("package-lock.json", "npm-shrinkwrap.json") {
 		install = "npm ci"
 	}
-	return nodeScript(p, "npm run %s --workspaces --if-present", install)
+	return nodeScript(p, npmWorkspace(), install)
 }
 
 // managerVersion returns the version in the field packageManager, or "".
@@ -184,7 +188,8 @@ func pnpmCommands(p *project) (script, error) {
 	if p.has("pnpm-lock.yaml") {
 		install += " --frozen-lockfile"
 	}
-	return nodeScript(p, "pnpm --recursive --if-present run %s", installManager("pnpm@"+cmp.Or(managerVersion(p), writerOfLock, "latest")), install)
+	workspace := workspaceCommands{list: "pnpm --recursive list --depth=-1 --parseable | grep ^/", build: "pnpm --recursive --if-present run build"}
+	return nodeScript(p, workspace, installManager("pnpm@"+cmp.Or(managerVersion(p), writerOfLock, "latest")), install)
 }
 
 func yarnCommands(p *project) (script, error) {
@@ -199,15 +204,16 @@ func yarnCommands(p *project) (script, error) {
 	if p.has(".yarn/cache/*.zip") { // the repository holds the packages
 		p.tool.cache = ""
 	}
+	workspace := workspaceCommands{
+		list:  `yarn workspaces list --json | cut -d'"' -f4`,
+		build: "yarn workspaces foreach --all --topological-dev --exclude . run build",
+	}
 	switch major, _, _ := strings.Cut(version, "."); major {
 	case "1": // its own command "workspaces run" fails if a member lacks the script
-		return nodeScript(p, "npm run %s --workspaces --if-present", installManager("yarn@"+version), "yarn install --frozen-lockfile")
+		return nodeScript(p, npmWorkspace(), installManager("yarn@"+version), "yarn install --frozen-lockfile")
 	case "2", "3": // their command "workspaces foreach" is a plugin
-		const each = `yarn workspaces list --json | grep -o '"location":"[^.][^"]*' | cut -d'"' -f4 | while read -r dir; do ` +
-			`if grep -q '"%[1]s" *:' "$dir/package.json"; then (cd "$dir" && yarn run %[1]s </dev/null) || exit; fi; done`
-		return nodeScript(p, each, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
-	default:
-		const each = "yarn workspaces foreach --all --topological-dev --exclude . run %s"
-		return nodeScript(p, each, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
+		workspace.build = workspace.list + ` | grep -vxF . | while read -r dir; do ` +
+			`if grep -q '"build" *:' "$dir/package.json"; then (cd "$dir" && yarn run build </dev/null) || exit; fi; done`
 	}
+	return nodeScript(p, workspace, installManager("@yarnpkg/cli-dist@"+version), "yarn install --immutable")
 }

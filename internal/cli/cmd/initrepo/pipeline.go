@@ -170,12 +170,34 @@ func (p *project) task() task {
 	if s.note != "" {
 		t.summary += ". " + s.note
 	}
-	if s.ran == "" {
-		t.commands = append(t.commands, s.test)
-		return t
-	}
-	t.commands = append(t.commands, s.test+" 2>&1 | tee ~/log", "grep -aEq "+quote(s.ran)+" ~/log || { echo 'The log shows no test that ran.'; exit 1; }")
+	t.commands = append(t.commands, s.testCommands()...)
 	return t
+}
+
+// testCommands run the tests, and fail unless the output shows one that ran.
+func (s script) testCommands() []string {
+	if s.ran == "" {
+		return []string{s.test}
+	}
+	run, search := s.test+" 2>&1 | tee ~/log", "grep -aEq "+quote(s.ran)+" ~/log"
+	if s.noise != "" {
+		run += " | grep --line-buffered -aEv " + quote(s.noise)
+	}
+	if s.skipped != "" { // with -q, the second grep could end the first with SIGPIPE
+		search = "grep -aEv " + quote(s.skipped) + " ~/log | grep -aE " + quote(s.ran) + " >/dev/null"
+	}
+	if s.packages == "" {
+		return []string{run, search + " || { echo 'The log shows no test that ran.'; exit 1; }"}
+	}
+	return []string{
+		s.packages + ` | while read -r dir; do (`,
+		`  cd "$dir"`,
+		`  case $(node -p 'require("./package.json").scripts?.test') in undefined | *'no test specified'*'exit 0'*) exit 0 ;; esac`,
+		`  </dev/null ` + run,
+		`  ` + search + ` || { echo "The log shows no test that ran in $dir. Add a test, or rename its script 'test'."; exit 1; }`,
+		`) done`,
+		`[ -e ~/log ] || { echo "No package has a script 'test'."; exit 1; }`,
+	}
 }
 
 // scriptTask runs test.sh with the program that its first line names. Without such a line, the first failed command ends it.

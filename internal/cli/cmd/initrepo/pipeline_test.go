@@ -28,13 +28,17 @@ func runTasks(t *testing.T, tasks []task, f files, env ...string) (output string
 	return output, true
 }
 
+const noTestRan = "The log shows no test that ran"
+
 // A sample is a repository whose tests pass. In each of its test files, the word GOOD is a value that the test compares with 1.
 type sample struct {
 	files files
 	added files // a member that joins the workspace after millrace init
+	// failing holds changes that must each make a task fail, by a part of the output.
+	failing map[string]files
 }
 
-// check requires that the tasks pass, and that they fail if any one test is broken or if all tests are deleted.
+// check requires that the tasks pass, and that they fail if any one test is broken, if all tests are deleted, and after each change in failing.
 func (s sample) check(t *testing.T, env ...string) {
 	t.Helper()
 	tasks, _ := s.files.choose(t)
@@ -60,11 +64,19 @@ func (s sample) check(t *testing.T, env ...string) {
 	if out, passed := runTasks(t, tasks, withoutTests, env...); passed {
 		t.Errorf("the tasks pass without any test:\n%s", out)
 	}
+	for want, change := range s.failing {
+		changed := breaking("")
+		maps.Copy(changed, change)
+		if out, passed := runTasks(t, tasks, changed, env...); passed || !strings.Contains(out, want) {
+			t.Errorf("with %q, passed is %t; want a failure with %q:\n%s", change, passed, want, out)
+		}
+	}
 }
 
 func TestGoTasksFailIfAnyModuleIsBroken(t *testing.T) {
 	t.Parallel()
 	const test = "package p\nimport \"testing\"\nfunc TestA(t *testing.T) { if GOOD != 1 { t.Fail() } }"
+	const skips = "package p\nimport \"testing\"\nfunc TestA(t *testing.T) { t.Skip() }"
 	cache, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE").Output()
 	require.NoError(t, err)
 	module := func(name string) string { return "module example.com/" + name + "\ngo 1.24" }
@@ -73,8 +85,19 @@ func TestGoTasksFailIfAnyModuleIsBroken(t *testing.T) {
 			"go.work": "go 1.24\nuse .", "go.mod": module("app"), "p.go": "package p", "a_test.go": test,
 			"it's $(odd)/go.mod": module("odd"), "it's $(odd)/p.go": "package p", "it's $(odd)/a_test.go": test,
 		},
-		added: files{"go.work": "go 1.24\nuse (\n.\n./new\n)", "new/go.mod": module("new"), "new/a_test.go": test},
+		added:   files{"go.work": "go 1.24\nuse (\n.\n./new\n)", "new/go.mod": module("new"), "new/a_test.go": test},
+		failing: map[string]files{noTestRan: {"a_test.go": skips, "new/a_test.go": skips}},
 	}.check(t, "GOCACHE="+strings.TrimSpace(string(cache)), "GOTELEMETRY=off", "GOPROXY=off")
+}
+
+func TestGoTaskUsesTheTestCache(t *testing.T) {
+	t.Parallel()
+	f := files{"go.mod": "module app\ngo 1.24", "a_test.go": "package p\nimport \"testing\"\nfunc TestA(*testing.T) {}\nfunc TestB(t *testing.T) { t.Skip() }"}
+	tasks, _ := f.choose(t)
+	tasks[0].commands = append(tasks[0].commands, tasks[0].commands...)
+	out, passed := runTasks(t, tasks, f, "GOCACHE="+strings.TrimSpace(filetest.Shell(t, ".", "go env GOCACHE")), "GOTELEMETRY=off", "GOPROXY=off")
+	require.Contains(t, out, "--- SKIP: TestB", "(cached)")
+	require.Equal(t, []bool{passed, strings.Contains(out, "TestA")}, []bool{true, false})
 }
 
 const nodeTest = "require('node:test')('a', () => require('node:assert').equal(GOOD, 1))"
@@ -91,6 +114,12 @@ func nodeWorkspace(rootFields string) sample {
 			"p/new/package.json":  `{"name": "new", "version": "1.0.0", "scripts": {"build": "touch built", "test": "echo no test specified && exit 1"}}`,
 		},
 		added: files{"p/b/package.json": member("b"), "p/b/b.test.js": nodeTest},
+		failing: map[string]files{
+			"p/b. Add a test": {"p/b/package.json": strings.Replace(member("b"), "--test", "--test 'none/*.js'", 1)},
+			"p/a. Add a test": {
+				"p/a/package.json": strings.Replace(member("a"), "--test", "--test --test-reporter=tap", 1), "p/a/a.test.js": "require('node:test').skip('a')",
+			},
+		},
 	}
 }
 
@@ -100,6 +129,20 @@ func TestNpmTaskFailsIfAnyMemberIsBroken(t *testing.T) {
 		t.Skip("install Node.js")
 	}
 	nodeWorkspace("").check(t, "npm_config_offline=true", "npm_config_audit=false", "npm_config_update_notifier=false")
+}
+
+func TestNpmWorkspaceNeedsNoScriptInItsRoot(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("npm"); err != nil {
+		t.Skip("install Node.js")
+	}
+	sample{
+		files: files{
+			"package.json":     `{"workspaces": ["p/*"], "scripts": {"test": "echo no test specified && exit 1"}}`,
+			"p/a/package.json": nodeTestScript, "p/a/a.test.js": nodeTest,
+		},
+		failing: map[string]files{"No package has a script": {"p/a/package.json": `{"directories": {"test": "test"}}`}},
+	}.check(t, "npm_config_offline=true", "npm_config_audit=false", "npm_config_update_notifier=false")
 }
 
 func TestScriptTaskFollowsTheFirstLine(t *testing.T) {

@@ -51,7 +51,7 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 		},
 		"a module outside go.work": {
 			files{"go.work": "go 1.25\nuse ./a", "a/go.mod": "", "a/a_test.go": goTestFile, "b/go.mod": "", "b/b_test.go": goTestFile},
-			"go go-b", []string{"go test -failfast work", "export GOWORK=off"},
+			"go go-b", []string{"go test -failfast -v work", "export GOWORK=off"},
 		},
 		"test data and a submodule": {
 			files{
@@ -71,7 +71,7 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 				"package.json": `{"workspaces": ["p/*", "!p/own"]}`, "package-lock.json": "", "p/a/package.json": nodeTestScript,
 				"p/own/package.json": nodeTestScript,
 			},
-			"npm npm-p-own", []string{"npm ci", "npm run test --workspaces --if-present"},
+			"npm npm-p-own", []string{"npm ci", "npm exec --workspaces", "npm test"},
 		},
 		"a member without a script": {
 			files{"package.json": `{"workspaces": {"packages": ["a", "b"]}}`, "a/package.json": nodeTestScript, "b/package.json": "{}", "b/test/index.js": ""},
@@ -129,9 +129,9 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 			},
 			"test", []string{"-r requirements/base.txt", "-r requirements/local.txt", "cd site\npython manage.py collectstatic", "python manage.py test"},
 		},
-		"tests that Django skips": {
-			files{"manage.py": "django", "a/__init__.py": "", "a/tests.py": " def test_a", "a/test_plain.py": pythonTestFile, "a/b/test_a.py": " def test_a"},
-			"test", []string{"as in a/b/test_a.py, a/test_plain.py\n"},
+		"tests beside a Django site, and other people's tests": {
+			files{"requirements.txt": "", "site/manage.py": "django", "site/a/tests.py": " def test_a", "site/vendor/a.py": "", "e2e/test_a.py": " def test_a"},
+			"test", []string{"--verbosity 2 . ../e2e ", "node_modules,vendor}"},
 		},
 		"tests that pytest would skip": {
 			files{"requirements.txt": "pytest", "pytest.ini": "testpaths = app", "app/tests.py": pythonTestFile, "x/test_a.py": pythonTestFile},

@@ -163,43 +163,52 @@ func pythonScript(p *project, run string, install ...string) script {
 	testpaths := p.find(`(?m)^testpaths\s*=\s*(\[[^]]*|.*(?:\n[ \t]+.*)*)`, pytestSettings...)
 	if searched := regexp.MustCompile(`[\w./*-]+`).FindAllString(testpaths, -1); searched != nil {
 		searched = append(searched, collect.Map(searched, func(dir string) string { return dir + "/**" })...)
-		isSkipped := func(file string) bool { return testFile.MatchString(file) && !matchesGlobs(searched, file) }
-		s.note = p.noteOnSkipped("pytest's setting testpaths leaves out", isSkipped)
+		// The project has declared where its tests are, so the task follows that.
+		skipped := slices.DeleteFunc(slices.Clone(p.tests), func(file string) bool { return !testFile.MatchString(file) || matchesGlobs(searched, file) })
+		if len(skipped) > 0 {
+			s.note = "Some tests do not run: pytest's setting testpaths leaves out " +
+				collect.List(collect.Map(skipped, func(file string) string { return path.Join(p.path, file) }))
+		}
 	}
 	return s
 }
 
-// djangoScript runs the tests in dir. Django finds only the classes of unittest, and only in packages.
+// djangoScript runs the tests in dir. Django searches only packages, and only for test*.py, so the script names each module that has tests.
+// Django runs a test once even if several labels match it. It cannot run a function outside a class.
 func djangoScript(p *project, dir, run string, install []string) script {
+	site := directory{p.tree, path.Join(p.path, dir)}
 	if dir != "." {
 		install = append(install, "cd "+quote(dir))
 	}
 	if needsStaticFiles(p) {
 		install = append(install, run+"python manage.py collectstatic --noinput")
 	}
-	plainFunction := regexp.MustCompile(`(?m)^(async )?def test`)
-	note := p.noteOnSkipped("Django does not find tests outside a package or a TestCase, as in", func(file string) bool {
-		parent := path.Dir(file)
-		for parent != dir && parent != "." && p.has(parent+"/__init__.py") {
-			parent = path.Dir(parent)
+	excluded, labels := []string{"'.?*'", "node_modules"}, []string{"."}
+	isForeign := p.tree.foreignFinder()
+	for _, file := range p.tree.files {
+		if foreign := isForeign(path.Dir(file)); foreign != "" && path.Ext(file) == ".py" && !strings.HasPrefix(site.relative(foreign), ".") {
+			excluded = append(excluded, quote(path.Base(foreign)))
 		}
-		return parent != dir || plainFunction.MatchString(p.readFile(file))
-	})
-	return script{setup: install, test: run + "python manage.py test", ran: `^Ran [1-9]`, note: note}
-}
-
-// noteOnSkipped names the test files that the runner skips, or returns "".
-func (p *project) noteOnSkipped(reason string, isSkipped func(file string) bool) string {
-	var skipped []string
+	}
+	for _, nested := range p.nested {
+		if len(nested.tests) > 0 && !strings.HasPrefix(site.relative(nested.path), ".") {
+			excluded = append(excluded, quote(path.Base(nested.path)))
+		}
+	}
 	for _, file := range p.tests {
-		if isSkipped(file) {
-			skipped = append(skipped, path.Join(p.path, file))
+		if outside := site.relative(path.Join(p.path, path.Dir(file))); strings.HasPrefix(outside, "..") {
+			labels = append(labels, quote(outside))
 		}
 	}
-	if len(skipped) == 0 {
-		return ""
-	}
-	return "Some tests do not run: " + reason + " " + collect.List(skipped)
+	slices.Sort(excluded)
+	slices.Sort(labels)
+	install = append(install,
+		`mapfile -t files < <(grep -rlE '^\s*(async )?def test' --include={'test*','*_test'}.py `+
+			`--exclude-dir={`+strings.Join(slices.Compact(excluded), ",")+`})`,
+		`if grep -E '^(async )?def test' /dev/null "${files[@]}"; then echo 'Django skips these. Move each into a TestCase, or rename it.'; exit 1; fi`,
+		`modules=("${files[@]%.py}") # Django alone would search only packages`)
+	test := run + "python manage.py test --verbosity 2 " + strings.Join(slices.Compact(labels), " ") + ` "${modules[@]//\//.}"`
+	return script{setup: install, test: test, ran: `(^|\.\.\. )ok$`}
 }
 
 // djangoManager returns the path of manage.py, or "". A site with fewer than half of the tests, such as a library's example, does not count.

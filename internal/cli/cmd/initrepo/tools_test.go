@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"millrace/test/util/filetest"
@@ -67,6 +68,8 @@ func checkCargo(t *testing.T) {
 
 const javaTest = "public class ATest { @org.junit.Test public void a() { org.junit.Assert.assertEquals(GOOD, 1); } }"
 
+const skippedJavaTest = "public class ATest { @org.junit.Test public void a() { org.junit.Assume.assumeTrue(false); } }"
+
 func checkMaven(t *testing.T) {
 	t.Helper()
 	pom := func(name, rest string) string {
@@ -83,6 +86,8 @@ func checkMaven(t *testing.T) {
 		"pom.xml": pom("app", "<packaging>pom</packaging><modules><module>a</module><module>b</module></modules>"), ".mvn/maven.config": "-ssettings.xml",
 		"settings.xml": "<settings><mirrors><mirror><id>debian</id><mirrorOf>*</mirrorOf><url>file:///usr/share/maven-repo</url></mirror></mirrors></settings>",
 		"a/pom.xml":    pom("a", module), "a/src/test/java/ATest.java": javaTest, "b/pom.xml": pom("b", module), "b/src/test/java/ATest.java": javaTest,
+	}, failing: map[string]files{
+		noTestRan: {"a/src/test/java/ATest.java": skippedJavaTest, "b/src/test/java/ATest.java": skippedJavaTest},
 	}}.check(t, "MAVEN_OPTS=-XX:TieredStopAtLevel=1")
 }
 
@@ -90,8 +95,9 @@ func checkGradle(t *testing.T) {
 	t.Helper()
 	const build = "plugins { id 'java' }\ndependencies { testImplementation files('/usr/share/java/junit4.jar', '/usr/share/java/hamcrest.jar') }"
 	sample{
-		files: files{"settings.gradle": "", "build.gradle": build, "src/test/java/ATest.java": javaTest},
-		added: files{"settings.gradle": "include 'a'", "a/build.gradle": build, "a/src/test/java/ATest.java": javaTest},
+		files:   files{"settings.gradle": "", "build.gradle": build, "src/test/java/ATest.java": javaTest},
+		added:   files{"settings.gradle": "include 'a'", "a/build.gradle": build, "a/src/test/java/ATest.java": javaTest},
+		failing: map[string]files{noTestRan: {"src/test/java/ATest.java": skippedJavaTest, "a/src/test/java/ATest.java": skippedJavaTest}},
 	}.check(t, "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1")
 }
 
@@ -128,10 +134,15 @@ const (
 func checkPip(t *testing.T) {
 	t.Helper()
 	const djangoTest = "import django.test\nclass A(django.test.SimpleTestCase):\n  def test_a(self): assert GOOD == 1"
+	skips := strings.Replace(djangoTest, "assert GOOD == 1", "self.skipTest('ok')", 1)
 	env := pythonIndex(t)
 	sample{files: files{
 		"pyproject.toml": application + "dependencies = ['django']", "mysite/__init__.py": "", "mysite/settings.py": "", "polls/__init__.py": "",
 		"polls/tests.py": djangoTest, "manage.py": "import django.core.management as m\nm.execute_from_command_line()",
+		"vendor/test_theirs.py": pythonTestFile,
+	}, added: files{"shop/tests/test_a.py": djangoTest, "polls/a_test.py": djangoTest}, failing: map[string]files{
+		noTestRan:                   {"polls/tests.py": skips, "shop/tests/test_a.py": skips, "polls/a_test.py": skips},
+		"Move each into a TestCase": {"polls/test_plain.py": pythonTestFile},
 	}}.check(t, append(env, "DJANGO_SETTINGS_MODULE=mysite.settings")...)
 	sample{files: files{
 		"pyproject.toml": application + "optional-dependencies.test = ['sqlparse']\n" +
