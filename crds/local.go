@@ -11,6 +11,8 @@ const (
 	// tasks gets it without declaring it, read-only at PathRepository.
 	WorkspaceRepository = "millrace-repository"
 	PathRepository      = "/millrace/repository"
+	// LocalGitSettings starts the part of GIT_CONFIG_PARAMETERS that "millrace run" writes in a pod template. Sidecars get that part too.
+	LocalGitSettings = "'millrace.run=true'"
 	// LocalSecretInfix precedes the random suffix in the name of a Secret that "millrace run --secret" creates.
 	LocalSecretInfix = "-local-"
 	// ImageEntrypoint is a placeholder that a step can use as its image. The controller replaces it with the real entrypoint image.

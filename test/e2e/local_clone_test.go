@@ -174,6 +174,8 @@ func TestLocalRunStopsAScriptThatWouldPublishOrReplaceTheFiles(t *testing.T) {
 	s.expectParts(run(1, "", clone, push), "millrace run does not let a step push")
 	s.expectParts(run(1, "--allow-push", clone, push), "millrace run keeps git from the server")
 	s.expectParts(run(1, upload+" --allow-clone", "sh -e ci.sh", push), "millrace run does not let a step push")
+	pushURL := "git config remote.other.pushurl ./r; git init -q --bare r; git push ./r HEAD:refs/heads/a; git push other HEAD:refs/heads/b"
+	s.expectParts(run(1, "", clone, pushURL), "HEAD -> a", "millrace run does not let a step push")
 	s.expectParts(run(0, "-w source=.,into=beside", clone, "echo cloned"), "[ci : s] cloned")
 	require.Equal(t, p.requests.Load(), 0)
 

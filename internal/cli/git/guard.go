@@ -12,16 +12,39 @@ import (
 // A Setting is one entry of git's configuration.
 type Setting struct{ Key, Value string }
 
-// NoPush returns the settings that reject a push over the network, whatever its URL. A push to a directory or to the pod itself, as a test
-// may make, still works. Git does not apply these settings to a remote that has a pushurl.
+// NoPush returns the settings that reject a push over the network. A push to a directory or to the pod itself, as a test may make, still works.
+//
+// Git ignores url.pushInsteadOf for a remote that has a pushurl, so that setting cannot reject every push. An invalid push.negotiate does:
+// git 2.33 and later read it just before they send objects. A local URL leads to a remote helper that sends them with a valid value.
 func NoPush() (settings []Setting) {
-	for _, local := range []string{"/", ".", "~", "file://", "http://127.0.0.1:", "https://127.0.0.1:", "http://localhost:", "https://localhost:"} {
-		settings = append(settings, Setting{Key: "url." + local + ".pushInsteadOf", Value: local})
+	const (
+		refusal = "millrace run does not let a step push; leave the task out with --skip, or pass --allow-push for a repository other than yours"
+		allowed = "git -c push.negotiate=false "
+		// toDirectory implements gitremote-helpers(7). It avoids "$(", which Kubernetes and Tekton would take for a variable.
+		toDirectory = `!f() { url=$2; set --; while read -r command name value; do case $command:$name in ` +
+			`capabilities:) printf 'push\noption\nobject-format\n\n';; ` +
+			`option:dry-run|option:atomic) [ "$value" = false ] || set -- "$@" "--$name"; echo ok;; ` +
+			`option:cas) set -- "$@" "--force-with-lease=$value"; echo ok;; ` +
+			`option:push-option) value=${value#\"}; set -- "$@" "--push-option=${value%\"}"; echo ok;; ` +
+			`option:object-format|option:force-if-includes) echo ok;; option:*) echo unsupported;; ` +
+			`list:*) printf ':object-format '; git rev-parse --show-object-format; ` +
+			`git ls-remote --refs "$url" | while read -r id ref; do echo "$id $ref"; done; echo;; ` +
+			`push:*) set -- "$@" "$name"; pushes=yes;; ` +
+			`:) [ -n "$pushes" ] || exit 0; ` + allowed + `send-pack --helper-status "$url" "$@" </dev/null; code=$?; echo; exit $code;; esac; done; }; f`
+	)
+	for _, start := range []string{"/", ".", "~", "file://"} {
+		settings = append(settings, Setting{Key: "url.millrace-directory::" + start + ".pushInsteadOf", Value: start})
+	}
+	for _, start := range []string{"http://127.0.0.1:", "https://127.0.0.1:", "http://localhost:", "https://localhost:"} {
+		settings = append(settings, Setting{Key: "url.millrace-loopback::" + start + ".pushInsteadOf", Value: start})
 	}
 	return append(settings,
-		Setting{Key: "url.millrace-push::.pushInsteadOf"}, // the empty prefix matches every URL, and a longer one takes precedence
-		Setting{Key: "protocol.millrace-push.allow", Value: "millrace run does not let a step push; " +
-			"leave the task out with --skip, or pass --allow-push for a repository other than yours"})
+		Setting{Key: "alias.remote-millrace-directory", Value: toDirectory},
+		Setting{Key: "alias.remote-millrace-loopback", Value: "!" + allowed + "remote-http"},
+		Setting{Key: "push.negotiate", Value: refusal},
+		// These two stop most pushes before git connects, and in every version. The empty prefix matches every URL, and a longer one takes precedence.
+		Setting{Key: "url.millrace-push::.pushInsteadOf"},
+		Setting{Key: "protocol.millrace-push.allow", Value: refusal})
 }
 
 // NoHTTP returns the settings that reject every HTTP request for the repositories, which are results of WebURL. Unlike a rule for

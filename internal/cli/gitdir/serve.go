@@ -130,9 +130,11 @@ func (s *server) config(r Redirect) string {
 	}
 	var text strings.Builder
 	for _, setting := range settings {
-		section, rest, _ := strings.Cut(setting.Key, ".")
-		subsection, name, _ := strings.CutLast(rest, ".")
-		fmt.Fprintf(&text, "[%s %s]\n\t%s = %s\n", section, quote(subsection), name, quote(setting.Value))
+		header, name, _ := strings.CutLast(setting.Key, ".")
+		if section, subsection, found := strings.Cut(header, "."); found {
+			header = section + " " + quote(subsection)
+		}
+		fmt.Fprintf(&text, "[%s]\n\t%s = %s\n", header, name, quote(setting.Value))
 	}
 	return text.String()
 }

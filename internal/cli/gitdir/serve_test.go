@@ -2,7 +2,9 @@ package gitdir_test
 
 import (
 	"flag"
+	"io"
 	"net/http"
+	"net/http/cgi"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -158,6 +160,67 @@ func TestNoPushReachesAServer(t *testing.T) {
 				t.Errorf("%s: want %q; the server got %d requests, and git printed:\n%s", name, want, requests.Load(), got)
 			}
 		}
+	}
+}
+
+// newGitServer returns the URL and the directory of an HTTP server whose repository "r" accepts every push.
+func newGitServer(t *testing.T) (url, dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	_, err := shell(t, dir, "git init -q --bare r")
+	require.NoError(t, err)
+	program, err := exec.LookPath("git")
+	require.NoError(t, err)
+	server := httptest.NewServer(&cgi.Handler{
+		Path: program, Args: []string{"http-backend"}, Env: []string{"GIT_PROJECT_ROOT=" + dir, "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=bot"},
+		Stderr: io.Discard,
+	})
+	t.Cleanup(server.Close)
+	return server.URL, dir
+}
+
+func TestRemoteWithAPushURLGetsNoObjects(t *testing.T) {
+	checkout := newCheckout(t)
+	guarded, commit := serve(t, checkout, gitdir.Redirect{})
+	allowed, _ := serve(t, checkout, gitdir.Redirect{AllowPush: true})
+	for name, script := range map[string]string{
+		"HTTP":           "git remote set-url --push origin http://bot:x@git.example.com/r; git push --no-verify origin HEAD:main",
+		"SSH":            "git remote set-url --push origin deploy@git.example.com:r; git push origin HEAD:main",
+		"only a pushurl": "git config remote.other.pushurl ssh://git.example.com/$SERVER/r; git push --mirror other",
+		"send-pack":      "git send-pack deploy@git.example.com:r HEAD:refs/heads/main",
+	} {
+		for _, dir := range []string{guarded, allowed} {
+			url, server := newGitServer(t)
+			// The server is also the proxy. The stand-in for ssh runs the remote command in the server's directory.
+			got, _ := step(t, dir, commit, "export SERVER="+server+" http_proxy="+url+` GIT_SSH_VARIANT=simple GIT_SSH_COMMAND='f() { cd $SERVER; env -u `+
+				redirect.ParametersVariable+` sh -c "$2"; }; f'; git clone -q -b topic $URL .; `+script)
+			_, err := shell(t, server+"/r", "git cat-file -e "+commit)
+			if isGuarded := dir == guarded; (err != nil) != isGuarded || strings.Contains(got, "millrace run does not let a step push") != isGuarded {
+				t.Errorf("%s: guarded is %t, the server has the commit is %t, and git printed:\n%s", name, isGuarded, err == nil, got)
+			}
+		}
+	}
+}
+
+func TestLocalPushBehavesAsWithoutTheGuard(t *testing.T) {
+	checkout := newCheckout(t)
+	guarded, commit := serve(t, checkout, gitdir.Redirect{})
+	allowed, _ := serve(t, checkout, gitdir.Redirect{AllowPush: true})
+	const script = `git clone -q -b topic $URL .; git remote add test "$TO"; git -C "$SERVER/r" config receive.advertisePushOptions true
+		printf '#!/bin/sh\necho "$GIT_PUSH_OPTION_0" >>options; ! grep -q forbidden' >"$SERVER/r/hooks/pre-receive"; chmod +x "$SERVER/r/hooks/pre-receive"
+		p() { git push -q "$@" 2>/dev/null && echo accepted || echo rejected; git ls-remote test; git branch -r --list 'test/*'; }
+		p --dry-run test topic; p -u test topic; p test topic; p test HEAD~:topic; p --atomic test HEAD~:topic HEAD:refs/heads/b
+		p --force-with-lease=topic:HEAD~ test HEAD~:topic; p --force-with-lease test HEAD~:topic; p -f test HEAD~2:topic; p test HEAD:forbidden
+		p -o 'a b' --tags test; p test :v1; p --mirror test; p "$TO-missing" topic; cat "$SERVER/r/options"; git config branch.topic.remote`
+	for _, to := range []string{"$SERVER/r", "file://$SERVER/r", "$HTTP/r"} {
+		var outputs []string
+		for _, dir := range []string{guarded, allowed} {
+			url, server := newGitServer(t)
+			got, _ := step(t, dir, commit, "SERVER="+server+" HTTP="+url+"; TO="+to+"; "+script)
+			outputs = append(outputs, got)
+		}
+		require.Contains(t, outputs[0], commit+"\trefs/heads/topic", "rejected", "a b\n", "\ntest\n")
+		require.Equal(t, outputs[0], outputs[1])
 	}
 }
 

@@ -17,9 +17,6 @@ import (
 // This file configures git in the steps of a run that gets a directory of the user's. The variable is the one that "git -c" sets, which
 // leaves GIT_CONFIG_COUNT to the steps. A run that only clones gets its settings with the repository; see package redirect.
 
-// ownSettings starts the part of the variable that configureGit writes, which an exported run still has.
-const ownSettings = "'millrace.run=true'"
-
 // configureGit keeps the steps from publishing the user's files with git, and from replacing them with a server's.
 func (p *Plan) configureGit(c git.Checkout) {
 	if len(p.Directories()) == 0 {
@@ -115,8 +112,8 @@ func withGitSettings(template, inherited *crds.PodTemplate, settings []git.Setti
 		written.Name = "MILLRACE_" + written.Name
 		own.Env, written.Value = append(own.Env, written), "$("+written.Name+")"
 	}
-	before, _, _ := strings.Cut(written.Value, ownSettings)
-	value := strings.TrimSpace(strings.TrimSpace(before) + " " + ownSettings + " " + git.Parameters(settings))
+	before, _, _ := strings.Cut(written.Value, crds.LocalGitSettings)
+	value := strings.TrimSpace(strings.TrimSpace(before) + " " + crds.LocalGitSettings + " " + git.Parameters(settings))
 	own.Env = append(own.Env, corev1.EnvVar{Name: redirect.ParametersVariable, Value: value})
 	return &own
 }

@@ -63,5 +63,8 @@ func TestUploadKeepsTheRunsOwnGitSettingsAndAllowsNoPush(t *testing.T) {
 			"git push https://bot:x@127.0.0.1:1/r HEAD:main 2>&1 || :")
 		require.Contains(t, got, "mine\n")
 		require.Contains(t, got, "millrace run does not let a step push")
+		got = shell(t, t.TempDir(), "git init -q; git -c user.email=e commit -q --allow-empty -m m; git init -q --bare r; "+
+			"git push -q ./r HEAD:refs/heads/open; git config remote.o.pushurl ./r; git push o HEAD:refs/heads/closed 2>&1 || git -C r branch")
+		require.Contains(t, got, "millrace run does not let a step push", "\n  open\n")
 	}
 }

@@ -92,10 +92,10 @@ internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/
 internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
   internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/keptlog, internal/runwarning, reconcile/call, test/util/require]
-internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/engine/pipelinerun,
-  internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/resolution,
-  internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
-  internal/engine/timing]
+internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/base/redirect,
+  internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo,
+  internal/engine/resolution, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
+  internal/engine/taskrun/pod, internal/engine/taskrun/taskspec, internal/engine/timing, test/util/fixture, test/util/require]
 internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretfiles,
   internal/base/secretmarks, internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,

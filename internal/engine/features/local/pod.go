@@ -31,6 +31,7 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 	if pauses || hasRepository || isHelper {
 		a.Programs = []string{helperPathInImage}
 	}
+	a.EachSidecar = configureGit(d, hasRepository)
 	a.Steps = make([]pod.StepAddition, len(d.Steps))
 	for i, c := range d.Steps {
 		step := &a.Steps[i]

@@ -50,6 +50,8 @@ type Addition struct {
 	Programs    []string             // the paths in the entrypoint image of the programs that the steps need in crds.PathBin
 	Annotations map[string]string    // an empty value removes the annotation that the pod would inherit from its run
 	Late        *Late
+	// EachSidecar, if set, changes each of the task's sidecars. It must not write to the slices that the container shares with the task.
+	EachSidecar func(*corev1.Container)
 }
 
 // A StepAddition is what one feature adds to one step.
@@ -140,6 +142,16 @@ func (b podBuilder) addToSteps(pod *corev1.PodSpec, additions []Addition) {
 				c.Image, c.ImagePullPolicy = b.Config.EntrypointImage, b.Config.EntrypointPullPolicy
 			}
 			pod.Volumes = AppendNew(pod.Volumes, step.Volumes...)
+		}
+	}
+}
+
+func addToSidecars(sidecars []corev1.Container, additions []Addition) {
+	for _, a := range additions {
+		for i := range sidecars {
+			if a.EachSidecar != nil {
+				a.EachSidecar(&sidecars[i])
+			}
 		}
 	}
 }

@@ -178,6 +178,8 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs, d *Draft, additions []
 	pod := &corev1.Pod{APIVersion: "v1", Kind: "Pod", ObjectMeta: b.objectMeta(), Spec: b.podSpec(inputs.template)}
 	added, steps := merge(additions), d.Steps
 	native, regular := splitSidecars(d.SidecarContainers, added.Sidecars)
+	addToSidecars(native, additions)
+	addToSidecars(regular, additions)
 	added.annotate(pod.Annotations)
 	pod.Spec.Volumes = slices.Concat(d.Volumes, added.Volumes)
 	for i := range steps {
