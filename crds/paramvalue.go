@@ -3,12 +3,11 @@ package crds
 import (
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-
-	"millrace/internal/base/fastjson"
 )
 
 // ParamType is the type of a parameter or result. If empty, it is inferred from the value.
@@ -93,8 +92,12 @@ func decodeIfStartsWith[T any](raw []byte, firstByte byte) (value T, ok bool) {
 
 // decodeString decodes a JSON string. For any other JSON value, it returns the JSON text itself.
 func decodeString(raw []byte) (string, error) {
+	var buffer [256]byte
+	if unquoted, err := jsontext.AppendUnquote(buffer[:0], raw); err == nil { // the usual case, without the cost of starting a decoder
+		return string(unquoted), nil
+	}
 	var text string
-	if fastjson.Unmarshal(raw, &text) == nil {
+	if json.Unmarshal(raw, &text) == nil {
 		return text, nil
 	}
 	if !json.Valid(raw) {

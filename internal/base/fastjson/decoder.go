@@ -51,6 +51,8 @@ func (d *decoder) decode(p *plan, v reflect.Value) bool {
 		return first == '{' && d.decodeMap(p, v)
 	case asStringMap:
 		return first == '{' && d.decodeStringMap(v)
+	case asUntypedMap:
+		return first == '{' && d.decodeUntypedMap(v)
 	case asTime:
 		return first == '"' && d.decodeTime(v)
 	default:
@@ -59,7 +61,7 @@ func (d *decoder) decode(p *plan, v reflect.Value) bool {
 }
 
 func (d *decoder) decodeString(v reflect.Value) bool {
-	v.SetString(d.keep(d.Text()))
+	v.SetString(d.text())
 	return true
 }
 
@@ -131,11 +133,17 @@ func (d *decoder) decodeStringMap(v reflect.Value) bool {
 		if d.Peek() != '"' {
 			return false
 		}
-		m[key] = d.keep(d.Text())
+		m[key] = d.text()
 		count++
 	}
 	v.Set(reflect.ValueOf(m))
 	return len(m) == count
+}
+
+func (d *decoder) decodeUntypedMap(v reflect.Value) bool {
+	m, ok := d.untypedObject(nil)
+	v.Set(reflect.ValueOf(m))
+	return ok
 }
 
 func (d *decoder) decodeTime(v reflect.Value) bool {
@@ -151,6 +159,16 @@ const (
 	blockSize       = 256
 	maxSharedString = 96
 )
+
+// text consumes a string and returns its contents.
+func (d *decoder) text() string {
+	quoted, isPlain := d.Quoted()
+	if isPlain {
+		return d.keep(quoted[1 : len(quoted)-1])
+	}
+	var buffer [512]byte
+	return d.keep(jsoncursor.AppendUnquoted(buffer[:0], quoted))
+}
 
 // keep returns a copy of text.
 func (d *decoder) keep(text []byte) string {

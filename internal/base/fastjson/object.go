@@ -3,10 +3,11 @@ package fastjson
 import (
 	"bytes"
 	"encoding/json"
-	"encoding/json/jsontext"
-	jsonv2 "encoding/json/v2"
+	"strconv"
 
 	kjson "sigs.k8s.io/json"
+
+	"millrace/internal/base/jsoncursor"
 )
 
 // Opaque selects fields that need not be decoded. A name with a nil value selects that field, and any other value selects fields inside it.
@@ -14,74 +15,57 @@ type Opaque map[string]Opaque
 
 // Object decodes a JSON object into a map, as [Unmarshal] does. The values that opaque selects may stay undecoded json.RawMessages.
 func Object(raw []byte, opaque Opaque) (object map[string]any, err error) {
-	fast := untypedValue{opaque: opaque}
-	if jsonv2.Unmarshal(raw, &fast) == nil {
-		if object, ok := fast.value.(map[string]any); ok {
-			return object, nil
+	var d decoder
+	if d.Data = raw; d.Peek() == '{' && jsoncursor.Valid(raw) {
+		if fast, ok := d.untypedObject(opaque); ok {
+			return fast, nil
 		}
 	}
 	err = kjson.UnmarshalCaseSensitivePreserveInts(raw, &object)
 	return object, err
 }
 
-type untypedValue struct {
-	value  any
-	opaque Opaque
+func (d *decoder) untypedObject(opaque Opaque) (map[string]any, bool) {
+	object, count := map[string]any{}, 0
+	for more := d.Enter(); more; more = d.Next() {
+		name, ok := d.keep(d.Name()), true
+		if inside, selected := opaque[name]; selected && inside == nil {
+			object[name] = json.RawMessage(bytes.Clone(d.Value()))
+		} else if object[name], ok = d.untypedValue(inside); !ok {
+			return nil, false
+		}
+		count++
+	}
+	return object, len(object) == count
 }
 
-func (u *untypedValue) UnmarshalJSONFrom(d *jsontext.Decoder) (err error) {
-	u.value, err = readValue(d, u.opaque)
-	return err
-}
-
-func readValue(d *jsontext.Decoder, opaque Opaque) (value any, _ error) {
-	token, err := d.ReadToken()
-	switch token.Kind() {
+// untypedValue decodes a whole number as an int64, as Kubernetes' decoder does.
+func (d *decoder) untypedValue(opaque Opaque) (any, bool) {
+	switch first := d.Peek(); first {
 	case '{':
-		return readObject(d, opaque)
+		return d.untypedObject(opaque)
 	case '[':
 		list := []any{}
-		for d.PeekKind() != ']' {
-			element, err := readValue(d, nil)
-			if err != nil {
-				return nil, err
+		for more := d.Enter(); more; more = d.Next() {
+			item, ok := d.untypedValue(nil)
+			if !ok {
+				return nil, false
 			}
-			list = append(list, element)
+			list = append(list, item)
 		}
-		_, err = d.ReadToken()
-		return list, err
+		return list, true
 	case '"':
-		return token.String(), nil
+		return d.text(), true
 	case 't', 'f':
-		return token.Bool(), nil
-	case '0':
-		number := json.Number(token.String())
-		if whole, err := number.Int64(); err == nil {
-			return whole, nil
-		}
-		return number.Float64()
-	default: // null, or an error
-		return value, err
+		d.Value()
+		return first == 't', true
+	case 'n':
+		return nil, d.Null()
 	}
-}
-
-func readObject(d *jsontext.Decoder, opaque Opaque) (map[string]any, error) {
-	object := map[string]any{}
-	for {
-		token, err := d.ReadToken()
-		if err != nil || token.Kind() == '}' {
-			return object, err
-		}
-		name := token.String()
-		if inside, selected := opaque[name]; selected && inside == nil {
-			var raw jsontext.Value
-			raw, err = d.ReadValue()
-			object[name] = json.RawMessage(bytes.Clone(raw))
-		} else {
-			object[name], err = readValue(d, inside)
-		}
-		if err != nil {
-			return nil, err
-		}
+	number := string(d.Value())
+	if whole, err := strconv.ParseInt(number, 10, 64); err == nil {
+		return whole, true
 	}
+	fraction, err := strconv.ParseFloat(number, 64)
+	return fraction, err == nil
 }

@@ -32,6 +32,7 @@ const (
 	asMap
 	asStringMap  // map[string]string, which is too common to fill by reflection
 	asTime       // metav1.Time, whose own method starts a second decoder for each value
+	asUntypedMap // map[string]any
 	byOwnMethod  // the type's UnmarshalJSON
 	byKubernetes // a rare type, which Kubernetes' decoder handles
 )
@@ -91,7 +92,9 @@ func methodFor(t reflect.Type) method {
 		return asTime
 	case reflect.TypeFor[map[string]string]():
 		return asStringMap
-	case reflect.TypeFor[[]byte](), reflect.TypeFor[map[string]any]():
+	case reflect.TypeFor[map[string]any]():
+		return asUntypedMap
+	case reflect.TypeFor[[]byte]():
 		return byKubernetes
 	case reflect.TypeFor[json.Number]():
 		return unsupported

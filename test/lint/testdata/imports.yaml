@@ -28,7 +28,7 @@ wire/internal/redecode: [internal/base/fastjson, wire/internal/jsonscan, wire/in
 workqueue: [internal/base/hook]
 
 # API types, admission and the entrypoint.
-crds: [internal/api/fields, internal/base/fastjson]
+crds: [internal/api/fields]
 internal/api/conversion: [crds, internal/base/fastjson]
 internal/api/defaulting: [crds]
 internal/api/expression: [test/util/cputime]
