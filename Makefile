@@ -371,7 +371,7 @@ differential: ### parity differential: compare SEEDS generated runs on KUBECONFI
 bench: ## run a benchmark; the first variant needs no cluster
 	$(VARIANT)
 
-bench-informer: ### bench informer: compare the informer pipeline with client-go (several minutes; ONLY='sync|queue' selects rows)
+bench-informer: ### bench informer: compare the informer pipeline with client-go (half an hour; ONLY='sync|queue' selects rows)
 	@$(GO) run -C bench . $(if $(ONLY),-only '$(ONLY)')
 
 bench-e2e: ### bench e2e: compare the latency of a one-step TaskRun with a bare pod, on the cluster in KUBECONFIG

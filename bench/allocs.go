@@ -24,7 +24,7 @@ func allocations() experiment {
 	spec := server.Spec{Resource: server.Pods, Formats: []wire.Format{wire.Protobuf}, Objects: 1000, Events: 5000, Seed: 1}
 	return experiment{
 		name:    "event-allocs",
-		metrics: []metric{{id: "event-allocs", unit: "allocs/event", target: 4, absolute: true}},
+		metrics: []metric{{id: "event-allocs", unit: "allocs/event", target: 1}},
 		prepare: func(context.Context) (*bench, error) {
 			initial, events, err := spec.Frames(wire.Protobuf)
 			if err != nil {

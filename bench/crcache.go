@@ -17,6 +17,9 @@ import (
 	"millrace/wire"
 )
 
+// managedPods is the size of the cache unless an experiment gives another. It is smaller than manyPods, to keep the whole benchmark short.
+const managedPods = 10_000
+
 // A managerBench is one sample of an experiment that compares crcache with controller-runtime's stock cache.
 type managerBench struct {
 	*manager.Controller
@@ -30,7 +33,7 @@ type managerBench struct {
 func managerExperiment(name string, spec server.Spec, options manager.Options, measure func(managerBench, context.Context) ([]float64, error),
 	metrics ...metric,
 ) experiment {
-	spec.Resource, spec.Formats, spec.Objects, spec.Seed = cmp.Or(spec.Resource, server.Pods), []wire.Format{wire.Protobuf}, cmp.Or(spec.Objects, manyPods), 2
+	spec.Resource, spec.Formats, spec.Objects, spec.Seed = cmp.Or(spec.Resource, server.Pods), []wire.Format{wire.Protobuf}, cmp.Or(spec.Objects, managedPods), 2
 	options.Resource = spec.Resource
 	if spec.Resource == server.TaskRuns {
 		spec.Formats = []wire.Format{wire.JSON}
@@ -55,7 +58,7 @@ func managerExperiment(name string, spec server.Spec, options manager.Options, m
 	}}
 }
 
-func (b managerBench) heapPerPod() float64 { return float64(retained()-b.empty) / manyPods }
+func (b managerBench) heapPerPod() float64 { return float64(retained()-b.empty) / managedPods }
 
 // compressSoon replaces the default of one minute, so that a sample can include the CPU time of compressing the changed pods.
 const compressSoon = 5 * time.Second
@@ -64,7 +67,7 @@ func managerCacheReads() experiment {
 	spec := server.Spec{Replay: server.Replay{Runs: 500, Window: 7 * time.Second}}
 	return managerExperiment("crcache reads", spec, manager.Options{Config: crcache.Config{CompressAfter: compressSoon}}, managerBench.measureReads,
 		metric{id: "crcache-event-cpu", unit: "µs/event", target: 1},
-		metric{id: "crcache-list-all", unit: "s", noisy: true},
+		metric{id: "crcache-list-all", unit: "s", target: readTarget, noisy: true},
 		metric{id: "crcache-select-10", unit: "ms", target: 1, noisy: true},
 	)
 }
@@ -88,7 +91,7 @@ func (b managerBench) measureReads(ctx context.Context) ([]float64, error) {
 	}
 	slices.Sort(runs)
 	select10, err := cpuPerCall(100, time.Millisecond, func(i int) error { // each call selects other pods, which are compressed
-		ten, err := labels.NewRequirement(label, selection.In, runs[i*500:][:10])
+		ten, err := labels.NewRequirement(label, selection.In, runs[i*managedPods/100:][:10])
 		if err != nil {
 			return err
 		}
@@ -121,7 +124,7 @@ func (b managerBench) replay(ctx context.Context) (float64, error) {
 }
 
 func managerCacheUnderChurn() experiment {
-	return managerExperiment("crcache churn", server.Spec{Events: manyPods, Scattered: true}, manager.Options{}, managerBench.measureChurn,
+	return managerExperiment("crcache churn", server.Spec{Events: managedPods, Scattered: true}, manager.Options{}, managerBench.measureChurn,
 		metric{id: "crcache-sync-cpu", unit: "s", noisy: true},
 		metric{id: "crcache-heap-idle", unit: "B/object", target: 0.15},
 		metric{id: "crcache-relist-peak", unit: "MiB", target: 0.3},
@@ -134,7 +137,7 @@ func (b managerBench) measureChurn(ctx context.Context) ([]float64, error) {
 	idle := b.heapPerPod()
 	heap := watchHeap()
 	err := b.server.Expire(ctx)
-	for err == nil && b.Calls() < 2*manyPods { // a relist reports every pod again
+	for err == nil && b.Calls() < 2*managedPods { // a relist reports every pod again
 		<-time.After(100 * time.Millisecond)
 		err = ctx.Err()
 	}
@@ -143,7 +146,7 @@ func (b managerBench) measureChurn(ctx context.Context) ([]float64, error) {
 		return nil, err
 	}
 	took, err := cpuPerCall(1, time.Microsecond, func(int) error { return errors.Join(b.server.Begin(ctx), b.Reached(ctx, b.server.Last())) })
-	return []float64{b.sync.Seconds(), idle, float64(peak) / (1 << 20), took / manyPods, b.heapPerPod()}, err
+	return []float64{b.sync.Seconds(), idle, float64(peak) / (1 << 20), took / managedPods, b.heapPerPod()}, err
 }
 
 func managerCacheOfCustomResource() experiment {
@@ -160,7 +163,7 @@ func managerCacheOfCustomResource() experiment {
 	}
 	return managerExperiment("crcache custom resource", server.Spec{Resource: server.TaskRuns, Objects: runs}, manager.Options{}, measure,
 		metric{id: "crcache-taskrun-sync-cpu", unit: "s", noisy: true},
-		metric{id: "crcache-taskrun-list-all", unit: "s", noisy: true},
+		metric{id: "crcache-taskrun-list-all", unit: "s", target: readTarget, noisy: true},
 		metric{id: "crcache-taskrun-heap-idle", unit: "B/object"},
 	)
 }

@@ -23,10 +23,12 @@ func managerCacheHeaps() (all []experiment) {
 	} {
 		for _, objects := range []int{100, 2000, manyPods} {
 			name := fmt.Sprintf("crcache-%s-%d", c.name, objects)
-			all = append(all, managerExperiment(name, server.Spec{Resource: c.resource, Objects: objects}, c.options, managerBench.measureHeap,
+			e := managerExperiment(name, server.Spec{Resource: c.resource, Objects: objects}, c.options, managerBench.measureHeap,
 				metric{id: name + "-synced", unit: "MiB", target: 1.2, allowance: 1},
 				metric{id: name + "-listed", unit: "MiB", target: 1.2, allowance: 1},
-			))
+			)
+			e.once = true
+			all = append(all, e)
 		}
 	}
 	return all

@@ -30,10 +30,18 @@ type metric struct {
 // noTarget is the value of metric.target for a metric that is reported but has no limit.
 const noTarget = 0
 
+// The goals for the CPU time of an event with its reconcile, and for that of any read, as ratios to client-go's.
+const (
+	reconcileTarget = 0.5
+	readTarget      = 2
+)
+
 // An experiment measures one or more metrics for both Millrace and client-go.
 type experiment struct {
 	name    string
 	metrics []metric
+	// once limits the experiment to one round. It suits a slow check of the live heap, which hardly varies.
+	once bool
 	// prepare sets up the data and servers that all repetitions of the experiment share.
 	prepare func(ctx context.Context) (*bench, error)
 }
@@ -60,6 +68,9 @@ func (e experiment) run(ctx context.Context, rounds int, profiles string) (bench
 		return nil, fmt.Errorf("prepare %s: %w", e.name, err)
 	}
 	defer b.close()
+	if e.once {
+		rounds = 1
+	}
 	sides := []side{us}
 	if slices.ContainsFunc(e.metrics, func(m metric) bool { return m.peerOf == "" }) {
 		sides = append(sides, them)

@@ -23,7 +23,7 @@ func reading() experiment {
 	spec := server.Spec{Resource: server.Pods, Formats: []wire.Format{wire.JSON, wire.Protobuf}, Objects: 500, Seed: 6}
 	return experiment{
 		name:    "get-hot",
-		metrics: []metric{{id: "get-hot", unit: "µs", target: 3, noisy: true}},
+		metrics: []metric{{id: "get-hot", unit: "µs", target: readTarget, noisy: true}},
 		prepare: func(ctx context.Context) (*bench, error) {
 			s, err := server.Start(ctx, spec)
 			if err != nil {

@@ -1,7 +1,7 @@
 // Bench compares Millrace's informer pipeline with client-go's. Both run in this process and read
 // the same bytes from a child process.
 //
-//	go run -C bench .                       all rows, in several minutes
+//	go run -C bench .                       all rows, in about half an hour
 //	go run -C bench . -only 'event|queue'   the matching rows
 //
 // Each experiment measures Millrace and client-go alternately, five times, and collects garbage before each measurement.

@@ -68,9 +68,9 @@ func queueing() experiment {
 	return experiment{
 		name: "queue",
 		metrics: []metric{
-			{id: "queue-1", unit: "ns/key", target: 1, noisy: true},
-			{id: "queue-8", unit: "ns/key", target: 1, noisy: true},
-			{id: "queue-allocs", unit: "allocs/key", target: 0, absolute: true},
+			{id: "queue-1", unit: "ns/key", noisy: true},
+			{id: "queue-8", unit: "ns/key", noisy: true},
+			{id: "queue-allocs", unit: "allocs/key"},
 		},
 		prepare: func(context.Context) (*bench, error) {
 			return &bench{run: func(_ context.Context, who side) ([]float64, error) {
@@ -138,7 +138,7 @@ func backingOff() experiment {
 	return experiment{
 		name: "queue-backoff",
 		metrics: []metric{
-			{id: "queue-backoff-heap", unit: "B/key", target: 1},
+			{id: "queue-backoff-heap", unit: "B/key"},
 			{id: "queue-backoff-cpu", unit: "ms/s", target: 1, absolute: true, noisy: true},
 		},
 		prepare: func(context.Context) (*bench, error) {

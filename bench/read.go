@@ -15,7 +15,10 @@ import (
 // readingTaskRuns measures the first read of each cached TaskRun, and then repeated reads of a few.
 func readingTaskRuns() experiment {
 	const cached, hot, repeats = 4000, 100, 200
-	metrics := []metric{{id: "get-taskrun-first", unit: "µs", noisy: true}, {id: "get-taskrun-repeat", unit: "µs", noisy: true}}
+	metrics := []metric{
+		{id: "get-taskrun-first", unit: "µs", target: readTarget, noisy: true},
+		{id: "get-taskrun-repeat", unit: "µs", target: readTarget, noisy: true},
+	}
 	return onTaskRuns("get-taskrun", metrics, cached, func(c controller, keys []types.NamespacedName) ([]float64, error) {
 		get := func(i int) error {
 			run, found, err := c.TaskRun(keys[i])
@@ -36,7 +39,7 @@ func readingTaskRuns() experiment {
 // listingTaskRuns measures the CPU time needed to list 1,000 TaskRuns from the cache.
 func listingTaskRuns() experiment {
 	const id, cached, lists = "list-taskruns", 1000, 5
-	return onTaskRuns(id, []metric{{id: id, unit: "ms", noisy: true}}, cached, func(c controller, _ []types.NamespacedName) ([]float64, error) {
+	return onTaskRuns(id, []metric{{id: id, unit: "ms", target: readTarget, noisy: true}}, cached, func(c controller, _ []types.NamespacedName) ([]float64, error) {
 		took, err := cpuPerCall(lists, time.Millisecond, func(int) error {
 			runs, err := c.TaskRuns()
 			if err == nil && len(runs) != cached {

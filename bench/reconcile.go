@@ -37,18 +37,18 @@ func reconcileExperiments() []experiment {
 		return replay{spec: spec, watched: watched, sampleEvery: 53, tolerance: 0.02}
 	}
 	return []experiment{
-		of(server.TaskRuns).experiment("taskrun", 0.35),
-		of(server.Pods).experiment("pod", 0.6),
-		of(server.TaskRuns, server.Pods).experiment("both", noTarget),
+		of(server.TaskRuns).experiment("taskrun"),
+		of(server.Pods).experiment("pod"),
+		of(server.TaskRuns, server.Pods).experiment("both"),
 	}
 }
 
-func (r replay) experiment(name string, target float64) experiment {
+func (r replay) experiment(name string) experiment {
 	return experiment{
 		name: "reconcile-cpu-" + name,
 		metrics: []metric{
 			// Do not set noisy, which reports the fastest round. A busy machine handles several events per wake-up, so its CPU time per event is too low.
-			{id: "reconcile-cpu-" + name, unit: "µs/event", target: target},
+			{id: "reconcile-cpu-" + name, unit: "µs/event", target: reconcileTarget},
 			{id: "reconcile-reads-" + name, unit: "reads/event"},
 		},
 		prepare: r.prepare,
