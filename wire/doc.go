@@ -11,7 +11,7 @@
 //	                                                        ├─▶ Decode[T]  build a struct
 //	                                                        └─▶ Packer     compress
 //
-// Start reading at wire.go. The internal packages jsonscan and protoscan parse the two
+// Start reading at wire.go. The internal packages jsonscan and protoscan read the two
 // formats, redecode compares two versions, and compress wraps zstd.
 //
 // # Borrowed and owned objects

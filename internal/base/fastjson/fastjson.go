@@ -1,7 +1,7 @@
 // Package fastjson decodes JSON faster than Kubernetes' decoder does, with the same results.
 //
 // A cache of encoded objects decodes on every first read, so that has to cost about as much as the deep copy which a
-// cache of structs makes. The standard library's decoder takes four times as long as such a copy: it checks the
+// cache of structs makes. The standard library's decoder takes several times as long as such a copy: it checks the
 // syntax again, and allocates each string and each step of a slice's growth.
 //
 // The fast decoder handles only the types and the input that API servers commonly use. For anything else, such as a
