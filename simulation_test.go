@@ -416,6 +416,8 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 		`seed=20787 workload="quota refuses at first" stale=taskruns:3:12`,
 		// The controller crashes at a pod that exceeds the quota, and restarts with a stale cache. Invariant I25 must give it time to recover.
 		`seed=902976870 workload="prestart: quota" stale=taskruns:11:12`,
+		// The controller crashes before it adopts a waiting pod, and the pod's history is unavailable. The run must not fail, because the pod is unchanged.
+		`seed=1 workload="prestart: quota" stale=pods:23:28`,
 		// A stale cache shows a completed child run as running. The controller must not cancel the child run.
 		`seed=20787 workload="pipeline: restart in the middle" stale=taskruns:20:21`,
 		// A PipelineRun must continue without a resync if a child completes before childReferences lists it.

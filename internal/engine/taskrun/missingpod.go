@@ -24,9 +24,10 @@ import (
 	"millrace/wire"
 )
 
-// Three facts can show that a submitted pod which is missing ran no step:
+// Four facts can show that a submitted pod which is missing ran no step:
 //   - This process wrote the submission, and the API server has accepted no pod from it since.
 //   - The pod's DELETED event shows that it never started.
+//   - A waiting pod has the pod's name, and has not changed since the submission. So it was not adopted, and no other pod had that name.
 //   - The API server's history of the pod's name shows the same, or no pod at all. It reaches back a few minutes, which covers a restart.
 
 // A submission identifies one value of crds.StatusPodSubmitted.
@@ -62,7 +63,7 @@ func (p *Pass) observeMissingPod(ctx context.Context) error {
 		}
 	}
 	since := p.Run.Status.Annotations[crds.StatusPodSubmitted]
-	events, until, err := p.API.PodHistory(ctx, p.Named(layout.PodName(p.Run)), since)
+	events, until, err := p.podHistory(ctx, since)
 	if errors.Is(err, runclient.ErrNoHistory) || err != nil && p.Run.IsCancelled() {
 		return nil
 	}
@@ -85,6 +86,14 @@ func (p *Pass) observeMissingPod(ctx context.Context) error {
 		a.recall(p)
 	})
 	return nil
+}
+
+// podHistory returns the events of the pod's name after a resource version. The pod must have been read from the API server.
+func (p *Pass) podHistory(ctx context.Context, since string) (events []PodEvent, until string, _ error) {
+	if p.Waiting != nil && isOlder(p.Waiting.ResourceVersion, since) {
+		return nil, since, nil
+	}
+	return p.API.PodHistory(ctx, p.Named(layout.PodName(p.Run)), since)
 }
 
 func (p *Pass) startIsUnknown() bool {
