@@ -2,7 +2,6 @@
 package keptlog
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/secretfiles"
 )
 
 // A Log is the end of one container's log. The zero value means that none is kept.
@@ -31,19 +29,6 @@ func Add(annotations map[string]string, step, sidecar Log) map[string]string {
 		annotations = collect.Merged(annotations, map[string]string{crds.StatusFailedSidecar: sidecar.Container, crds.StatusFailedSidecarLog: sidecar.Text})
 	}
 	return annotations
-}
-
-// UnknownSecrets returns why a run's workspaces may have secrets that it cannot mask, or "". The logs of such a run must not be copied,
-// neither to its status nor to a report.
-func UnknownSecrets(run *crds.TaskRun) string {
-	list := run.Annotations[crds.AnnotationSecretFiles]
-	if secretfiles.HasUnknown(list) {
-		return "an earlier task or its sidecar could not report which secrets it left in the workspace"
-	}
-	if task := secretfiles.ParallelWriter(list); task != "" {
-		return fmt.Sprintf("task %q may leave secrets in the workspace while this task runs (to prevent that, use runAfter, readOnly or another subPath)", task)
-	}
-	return ""
 }
 
 // colourCode matches only what masking looks past, so removing it cannot join the pieces of a secret.

@@ -492,3 +492,48 @@ func TestLogIsNotQuotedIfASecretsPlaceIsNotKnown(t *testing.T) {
 		})
 	}
 }
+
+func TestLogIsNotQuotedIfItsContainerDoesNotMaskTheTasksSecrets(t *testing.T) {
+	const secret, step, sidecar = "7fQx2mVd9kLp4sR", "step-main", "sidecar-db"
+	for _, tc := range []struct {
+		name, failed, hasSecret string
+		masked, quoted          bool
+	}{
+		{"a sidecar in a task without secrets", sidecar, "", false, true},
+		{"a sidecar beside a step with a secret", sidecar, step, true, false},
+		{"a sidecar with a secret", sidecar, sidecar, false, false},
+		{"a masked step", step, step, true, true},
+		{"a step without masking", step, step, false, false},
+		{"a step beside a sidecar with a secret", step, sidecar, false, true},
+	} {
+		for _, source := range []string{"variable", "volume"} {
+			t.Run(tc.name+"/"+source, func(t *testing.T) {
+				c := newCluster(t)
+				c.log = "TOKEN=" + secret + "\n"
+				task := c.pipelineRun("run", `{tasks: [{name: test}]}`).task("test", 0).scheduled(0).ran(1, 2, 1)
+				task.Status.TaskSpec = &crds.TaskSpec{}
+				if tc.failed == sidecar {
+					task.reports("False", "SidecarFailed", `"sidecar-db" exited with code 3: Error`)
+				}
+				spec := &task.pod.Spec
+				for _, name := range []string{step, sidecar} {
+					container := corev1.Container{Name: name}
+					if name == tc.hasSecret && source == "variable" {
+						container.EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{}}}
+					} else if name == tc.hasSecret {
+						container.VolumeMounts, spec.Volumes = []corev1.VolumeMount{{Name: "token"}}, []corev1.Volume{{Name: "token", Secret: &corev1.SecretVolumeSource{}}}
+					}
+					spec.Containers = append(spec.Containers, container)
+				}
+				if tc.masked {
+					spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "tekton-internal-mask"})
+				}
+				got := c.text("run", 10)
+				_, logRequests := c.takeRequests()
+				if strings.Contains(got, secret) != tc.quoted || (len(logRequests) > 0) != tc.quoted || strings.Contains(got, "The log is not quoted") == tc.quoted {
+					t.Errorf("want a quoted log: %t; got the log requests %q and:\n%s", tc.quoted, logRequests, got)
+				}
+			})
+		}
+	}
+}

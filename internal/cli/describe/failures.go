@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/engine/logsecrets"
 	"millrace/internal/keptlog"
 )
 
@@ -39,10 +40,10 @@ func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Fa
 	if f.Container != "" && pod == nil && b.podsListed {
 		f.LogError = podDeleted
 	}
-	if why := keptlog.UnknownSecrets(tr); why != "" {
-		if f.Container != "" && f.LogError == "" {
-			f.LogError, f.LogWithheld = "it could show secrets that are not masked, because "+why, true
-		}
+	if why := logsecrets.Withheld(tr, pod, f.Container); why != "" && f.Container != "" && f.LogError == "" {
+		f.LogError, f.LogWithheld = "it could show secrets that are not masked, because "+why, true
+	}
+	if logsecrets.UnknownSecrets(tr) != "" {
 		return f
 	}
 	step, sidecar := keptlog.Of(tr.Status.Annotations)

@@ -48,7 +48,7 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 	}
 	for _, f := range s.Failures {
 		if f.LogError != "" && f.keptLog != "" {
-			f.Log, f.LogError, f.LogKept = lastLines(f.keptLog, c.logLines), "", true
+			f.Log, f.LogError, f.LogKept, f.LogWithheld = lastLines(f.keptLog, c.logLines), "", true, false
 		}
 		if f.otherKeptLog != "" {
 			f.OtherLog = lastLines(f.otherKeptLog, c.logLines)

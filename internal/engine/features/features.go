@@ -53,7 +53,7 @@ func ForTaskRuns(parts Parts) []taskrun.Feature {
 		prestart.TaskRuns(),
 		usage.TaskRuns(),
 		failures.TaskRuns(),
-		failedlog.TaskRuns(masking.Masks, masking.SidecarsLackSecrets), // last, because it may replace the finished plan
+		failedlog.TaskRuns(), // last, because it may replace the finished plan
 	}
 }
 

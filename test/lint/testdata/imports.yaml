@@ -87,8 +87,8 @@ internal/engine/features/caches: [crds, internal/api/validation, internal/base/b
   internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
   internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call,
   test/util/fixture, test/util/require]
-internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/keptlog, internal/runwarning, reconcile/call]
+internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/logsecrets, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/keptlog, internal/runwarning, reconcile/call]
 internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
   internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/keptlog, internal/runwarning, reconcile/call, test/util/require]
@@ -97,11 +97,11 @@ internal/engine/features/local: [crds, internal/base/collect, internal/base/exte
   internal/engine/resolution, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
   internal/engine/taskrun/pod, internal/engine/taskrun/taskspec, internal/engine/timing, test/util/fixture, test/util/require]
 internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretfiles,
-  internal/base/secretmarks, internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
+  internal/base/secretmarks, internal/engine/logsecrets, internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope,
-  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/keptlog, reconcile/call, test/util/fixture, test/util/require]
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/taskrun,
+  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, reconcile/call,
+  test/util/fixture, test/util/require]
 internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory,
   test/util/fixture]
@@ -123,6 +123,7 @@ internal/engine/features/takeover: [crds, internal/base/collect, internal/base/n
 internal/engine/features/usage: [crds, internal/base/collect, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
   internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/stepusage]
 internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/engine/taskrun/layout, internal/engine/variables]
+internal/engine/logsecrets: [crds, internal/base/secretfiles, internal/base/secretmarks, internal/engine/taskrun/layout, internal/engine/taskrun/pod]
 internal/engine/lostfiles: [crds, internal/engine/legacy]
 internal/engine/pipelinerun: [crds, fifo, indexer, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/notes,
   internal/base/pac, internal/base/partial, internal/engine/beside, internal/engine/controls, internal/engine/pipelinerun/check,
@@ -284,11 +285,10 @@ internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, inte
 internal/cli/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/redirect,
   internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
-  internal/base/pac, internal/base/secretfiles, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity,
-  internal/cli/logs, internal/cli/runspec,
-  internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/rerunplan, internal/engine/retrywait, internal/engine/taskrun/layout,
-  internal/keptlog, internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage, test/simulation/apiserver, test/util/golden,
-  test/util/require, test/util/testserver]
+  internal/base/pac, internal/base/secretfiles, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs,
+  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/logsecrets, internal/engine/rerunplan,
+  internal/engine/retrywait, internal/engine/taskrun/layout, internal/keptlog, internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage,
+  test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/engine/variables,
@@ -408,7 +408,7 @@ internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, tes
 internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
   internal/base/pac, internal/base/secretmarks, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   test/util/require]
-internal/keptlog: [crds, internal/base/collect, internal/base/secretfiles]
+internal/keptlog: [crds, internal/base/collect]
 internal/runwarning: [crds, internal/base/collect, test/util/require]
 
 # The course. The exercises' program stands alone.

@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
+	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/runwarning"
 	"millrace/reconcile/call"
@@ -21,8 +22,8 @@ import (
 const readTimeout = 5 * time.Second
 
 // warnIfUnmasked does not wait for a failure, whose log would then be lost.
-func (k keeper) warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan bool, _ error) {
-	if isWanted(p.Run) && !k.masks(pod) {
+func warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan bool, _ error) {
+	if isWanted(p.Run) && !logsecrets.Masks(pod) {
 		p.Warn(runwarning.LogNotKept,
 			crds.AnnotationKeepFailedLog+" has no effect, because masking is turned off; set "+crds.AnnotationMaskSecrets+` to "true"`)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
+	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
@@ -29,17 +30,9 @@ const (
 
 const useCollector = "to keep the log in such cases, use the cluster's log collector"
 
-// A keeper knows which logs hide the task's secrets.
-type keeper struct {
-	masks               func(*corev1.Pod) bool
-	sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool
-}
-
-// TaskRuns attaches the feature to the TaskRun reconciler. It keeps logs only if masks is true for the pod, and a sidecar's log only if
-// sidecarsLackSecrets is true too.
-func TaskRuns(masks func(*corev1.Pod) bool, sidecarsLackSecrets func(*crds.TaskRun, *corev1.Pod) bool) taskrun.Feature {
-	k := keeper{masks: masks, sidecarsLackSecrets: sidecarsLackSecrets}
-	return taskrun.Feature{Plan: planner.Feature{Revise: k.keepLog}, BeforePodStarts: k.warnIfUnmasked}
+// TaskRuns attaches the feature to the TaskRun reconciler.
+func TaskRuns() taskrun.Feature {
+	return taskrun.Feature{Plan: planner.Feature{Revise: keepLog}, BeforePodStarts: warnIfUnmasked}
 }
 
 // logTails is the note of a reconcile that has tried to read logs. It maps each container to the end of its log.
@@ -48,7 +41,7 @@ type logTails map[string]string
 func isWanted(run *crds.TaskRun) bool { return run.Annotations[crds.AnnotationKeepFailedLog] == "true" }
 
 // keepLog reads the logs before any action of a plan that fails the run, because one of them may delete the pod.
-func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
+func keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 	if !isWanted(pl.Run) || pl.StoreErr != nil {
 		return p
 	}
@@ -61,12 +54,12 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 		if slices.ContainsFunc(pl.Run.Status.Steps, func(s crds.StepState) bool { return s.Running != nil || s.Terminated != nil }) {
 			final = withWarning(final, "the pod is gone or its node does not answer; "+useCollector)
 		}
-	case !k.masks(pl.Pod):
-	case keptlog.UnknownSecrets(pl.Run) != "":
-		final = withWarning(final, keptlog.UnknownSecrets(pl.Run)+", so the log could show them; read it with kubectl logs before the pod is deleted")
+	case !logsecrets.Masks(pl.Pod):
+	case logsecrets.UnknownSecrets(pl.Run) != "":
+		final = withWarning(final, logsecrets.UnknownSecrets(pl.Run)+", so the log could show them; read it with kubectl logs before the pod is deleted")
 	default:
 		var read *readTail
-		if final, read = k.withLogs(pl, final); read != nil {
+		if final, read = withLogs(pl, final); read != nil {
 			return planner.Plan{Why: "the run keeps the log of its failed step", Actions: []planner.Action{*read}}
 		}
 	}
@@ -76,12 +69,12 @@ func (k keeper) keepLog(pl *planner.Planner, p planner.Plan) planner.Plan {
 }
 
 // withLogs returns the final status with the logs, or else the action that reads one of them.
-func (k keeper) withLogs(pl *planner.Planner, final crds.TaskRunStatus) (crds.TaskRunStatus, *readTail) {
+func withLogs(pl *planner.Planner, final crds.TaskRunStatus) (crds.TaskRunStatus, *readTail) {
 	step, sidecar := keptlog.Log{Container: failedContainer(pl.Pod)}, keptlog.Log{Container: crashedSidecar(pl.Pod)}
 	if pl.State == planner.Stopping {
 		step.Container = failedContainer(status.BeforeStop(pl.Pod))
 	}
-	if sidecar.Container != "" && !k.sidecarsLackSecrets(pl.Run, pl.Pod) {
+	if sidecar.Container != "" && logsecrets.Withheld(pl.Run, pl.Pod, sidecar.Container) != "" {
 		final = withWarning(final, "the log of "+sidecar.Container+" could show the task's secrets; read it with kubectl logs before the pod is deleted")
 		sidecar.Container = ""
 	}

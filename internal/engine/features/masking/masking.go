@@ -7,16 +7,14 @@ import (
 	"path"
 	"slices"
 	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
-	"millrace/internal/keptlog"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
@@ -38,7 +36,6 @@ func TaskRuns() taskrun.Feature {
 const (
 	maskProgramPathInImage = "/mask"
 	maskStateDir           = "/tekton/mask"
-	maskStateVolume        = layout.VolumePrefix + "mask"
 	stepMountsDir          = "/tekton/mask-steps"
 )
 
@@ -79,12 +76,7 @@ func masksSteps(d *pod.Draft) bool {
 
 func hasSecrets(d *pod.Draft) bool {
 	hasAny := func(c corev1.Container) bool { return isGivenSecrets(d, c) || canReadEarlierSecrets(d, c) }
-	return slices.ContainsFunc(d.Steps, hasAny) || len(passedSecrets(d.Run)) > 0 || slices.ContainsFunc(d.Spec.Steps, registersSecrets)
-}
-
-func registersSecrets(step crds.Step) bool {
-	const variable = "MILLRACE_MASK"
-	return strings.Contains(step.Script, variable) || strings.Contains(strings.Join(slices.Concat(step.Command, step.Args), " "), variable)
+	return slices.ContainsFunc(d.Steps, hasAny) || len(passedSecrets(d.Run)) > 0 || slices.ContainsFunc(d.Spec.Steps, pod.RegistersSecrets)
 }
 
 // addToPod makes every step and sidecar mask the secrets that its container is given. It gives none a secret that it did not have.
@@ -93,7 +85,7 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 	if !masksSteps(d) {
 		return a
 	}
-	state := pod.EmptyDir(maskStateVolume)
+	state := pod.EmptyDir(pod.MaskStateVolume)
 	state.EmptyDir.Medium = corev1.StorageMediumMemory
 	a.Programs = []string{maskProgramPathInImage}
 	passed := passedSecrets(d.Run)
@@ -105,7 +97,7 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 		}
 		step := filterFor(d, c, passed, options...)
 		step.Volumes = slices.Insert(step.Volumes, 0, state)
-		step.Mounts = append(step.Mounts, corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir})
+		step.Mounts = append(step.Mounts, corev1.VolumeMount{Name: pod.MaskStateVolume, MountPath: maskStateDir})
 		a.Steps = append(a.Steps, step)
 		passed = nil // the first step's filter hands them on
 	}
@@ -147,7 +139,7 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
 		command = append(command, "-only_named")
 	}
-	if why := keptlog.UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
+	if why := logsecrets.UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
 		command = append(command, "-incomplete="+why)
 	}
 	for _, word := range append(command, secretArgs...) {
@@ -155,12 +147,7 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	}
 	scan.Mounts = slices.Concat(all.VolumeMounts, scan.Mounts)
 	if masksSteps(d) { // for the registered values
-		scan.Mounts = append(scan.Mounts, corev1.VolumeMount{Name: maskStateVolume, MountPath: maskStateDir, ReadOnly: true})
+		scan.Mounts = append(scan.Mounts, corev1.VolumeMount{Name: pod.MaskStateVolume, MountPath: maskStateDir, ReadOnly: true})
 	}
 	return scan
-}
-
-// Masks reports whether the pod's steps hide their secrets.
-func Masks(p *corev1.Pod) bool {
-	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == maskStateVolume })
 }

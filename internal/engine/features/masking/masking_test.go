@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/secretmarks"
+	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/test/util/fixture"
 	"millrace/test/util/require"
@@ -70,7 +71,7 @@ func TestTaskIsMaskedIfItHasASecret(t *testing.T) {
 		{"required", set + `"false"`, withSecrets, required, true},
 	} {
 		p := podOf(c.annotations, c.task, c.edit)
-		if Masks(p) != c.want || strings.Contains(strings.ToLower(string(pod.EncodeJSON(p.Spec))), "mask") != c.want {
+		if logsecrets.Masks(p) != c.want || strings.Contains(strings.ToLower(string(pod.EncodeJSON(p.Spec))), "mask") != c.want {
 			t.Errorf("%s: masking should be %t in %s", c.name, c.want, pod.EncodeJSON(p.Spec))
 		}
 	}
@@ -113,8 +114,8 @@ func TestSidecarIsMaskedIfItsCommandIsKnown(t *testing.T) {
 		all := slices.Concat(p.Spec.InitContainers, p.Spec.Containers)
 		sidecar := all[slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == "sidecar-s" })]
 		got := strings.Join(slices.Concat(sidecar.Command, sidecar.Args, []string{string(sidecar.TerminationMessagePolicy)}), " ")
-		if got != c.want || Masks(p) {
-			t.Errorf("%s: got %q, want %q; the steps are masked: %t", c.name, got, c.want, Masks(p))
+		if got != c.want || logsecrets.Masks(p) {
+			t.Errorf("%s: got %q, want %q; the steps are masked: %t", c.name, got, c.want, logsecrets.Masks(p))
 		}
 	}
 }

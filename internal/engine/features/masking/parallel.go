@@ -77,7 +77,7 @@ func (s sources) addVolume(v corev1.Volume, subPath string) {
 // addVariables adds a container's variables, of which the last with a name counts.
 func (s sources) addVariables(env []corev1.EnvVar, from []corev1.EnvFromSource) {
 	for i, v := range env {
-		if isSecretVariable(v) && !slices.ContainsFunc(env[i+1:], func(later corev1.EnvVar) bool { return later.Name == v.Name }) {
+		if pod.IsSecretVariable(v) && !slices.ContainsFunc(env[i+1:], func(later corev1.EnvVar) bool { return later.Name == v.Name }) {
 			s.add([]string{v.ValueFrom.SecretKeyRef.Name, v.ValueFrom.SecretKeyRef.Key})
 		}
 	}
@@ -163,7 +163,7 @@ func (a *taskAccess) addContainers(spec *crds.TaskSpec, podTemplate *crds.PodTem
 		if i == 0 {
 			add(a.hidden, env, from, mounts)
 		}
-		if step.Ref != nil || registersSecrets(step) { // only the TaskRun reads a StepAction
+		if step.Ref != nil || pod.RegistersSecrets(step) { // only the TaskRun reads a StepAction
 			a.given[unshared] = true
 		}
 	}

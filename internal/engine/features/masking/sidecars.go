@@ -3,15 +3,14 @@ package masking
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
 	"millrace/internal/base/secretmarks"
+	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
-	"millrace/internal/keptlog"
 )
 
 // maskSidecars runs each sidecar that has a secret under the entrypoint, if its command is known. A sidecar masks only its own secrets.
@@ -26,7 +25,7 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		if hasSecrets && modeOf(d) != never && canWrite(sharedMounts(d, c)) { // it runs until after the task's last report
 			a.Annotations = map[string]string{crds.AnnotationSidecarSecrets: "true"}
 		}
-		mayShowSecrets := keptlog.UnknownSecrets(d.Run) != ""
+		mayShowSecrets := logsecrets.UnknownSecrets(d.Run) != ""
 		switch {
 		case !hasSecrets && !canReadEarlierSecrets(d, c):
 		case modeOf(d) != never && len(c.Command) > 0 && !pod.IsInitSystem(c.Command[0]):
@@ -55,16 +54,4 @@ func withFilter(c corev1.Container, filter pod.StepAddition) corev1.Container {
 	programs := corev1.VolumeMount{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}
 	c.VolumeMounts = pod.AppendNew(slices.Concat(c.VolumeMounts, filter.Mounts), programs)
 	return c
-}
-
-// SidecarsLackSecrets reports whether a sidecar's log cannot show a secret of the task. A sidecar does not mask what a step sends to it,
-// so the steps count too. The ServiceAccount's token and logins do not count, because tools send each only to its own server.
-func SidecarsLackSecrets(run *crds.TaskRun, p *corev1.Pod) bool {
-	hasVariable := slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), hasSecretVariables)
-	hasVolume := slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
-		return pod.HoldsSecrets(v) && !strings.HasPrefix(v.Name, layout.VolumePrefix) && !strings.HasPrefix(v.Name, "kube-api-access-")
-	})
-	spec := run.Status.TaskSpec
-	hasEarlier := len(passedSecrets(run)) > 0 || run.Annotations[crds.AnnotationSecretFiles] != ""
-	return !hasVariable && !hasVolume && !hasEarlier && spec != nil && !slices.ContainsFunc(spec.Steps, registersSecrets)
 }

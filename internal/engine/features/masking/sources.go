@@ -24,7 +24,7 @@ const (
 
 // isGivenSecrets reports whether a container has a Secret or a login. The ServiceAccount's API token does not count, because almost every pod has it.
 func isGivenSecrets(d *pod.Draft, c corev1.Container) bool {
-	return hasSecretVariables(c) || slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return pod.HoldsSecrets(d.Volume(m.Name)) })
+	return pod.HasSecretVariables(c) || slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return pod.HoldsSecrets(d.Volume(m.Name)) })
 }
 
 // passedSecrets returns the secrets that the results of earlier tasks have put in the run's spec, in pieces that fit in an argument.
@@ -60,7 +60,7 @@ func findSecrets(d *pod.Draft, c corev1.Container, passed []string) (a pod.StepA
 		if len(public.Sources) == 0 {
 			continue
 		}
-		mount.Name, mount.MountPath = maskStateVolume+"-public-"+strconv.Itoa(i), path.Join(publicFilesDir, strconv.Itoa(len(paths)))
+		mount.Name, mount.MountPath = pod.MaskStateVolume+"-public-"+strconv.Itoa(i), path.Join(publicFilesDir, strconv.Itoa(len(paths)))
 		a.Volumes = pod.AppendNew(a.Volumes, corev1.Volume{Name: mount.Name, Projected: public})
 		a.Mounts = append(a.Mounts, mount)
 		args = append(args, "-public="+dir+"="+mount.MountPath)

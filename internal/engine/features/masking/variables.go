@@ -26,14 +26,6 @@ type largeSecrets map[string][]string
 
 const maxCopiedBytes = 64 << 10
 
-func isSecretVariable(v corev1.EnvVar) bool {
-	return v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil
-}
-
-func hasSecretVariables(c corev1.Container) bool {
-	return slices.ContainsFunc(c.Env, isSecretVariable) || slices.ContainsFunc(c.EnvFrom, func(s corev1.EnvFromSource) bool { return s.SecretRef != nil })
-}
-
 // withKey appends a variable's key to its name, if they differ. A key such as username says what the value is.
 func withKey(v corev1.EnvVar) string {
 	if key := v.ValueFrom.SecretKeyRef.Key; !strings.EqualFold(key, v.Name) {
@@ -67,7 +59,7 @@ func nameSecretVariables(d *pod.Draft, c corev1.Container) (args []string, rest 
 	var names []string
 	for i, v := range variables {
 		switch isOverridden, isAmbiguous := last[v.Name] != i, strings.Contains(v.Name+".", keySeparator); {
-		case !isSecretVariable(v):
+		case !pod.IsSecretVariable(v):
 		case isOverridden, isAmbiguous: // the overriding value can include the secret with $(NAME)
 			rest.Env = append(rest.Env, v)
 		default:
@@ -85,7 +77,7 @@ func nameSecretVariables(d *pod.Draft, c corev1.Container) (args []string, rest 
 func copySecretVariables(c corev1.Container) (env []corev1.EnvVar, from []corev1.EnvFromSource) {
 	nextPrefix := func() string { return secretCopyPrefix + strconv.Itoa(len(env)+len(from)+1) + "_" }
 	for _, variable := range c.Env {
-		if isSecretVariable(variable) {
+		if pod.IsSecretVariable(variable) {
 			variable.Name = nextPrefix() + withKey(variable)
 			env = append(env, variable)
 		}

@@ -123,7 +123,7 @@ func lostRegisteredSecrets(s crds.TaskRunStatus) bool {
 	isIncomplete := func(attempt crds.TaskRunStatus) bool {
 		return secretfiles.HasUnknown(attempt.Annotations[crds.AnnotationSecretFiles])
 	}
-	return slices.ContainsFunc(s.RetriesStatus, isIncomplete) && s.TaskSpec != nil && slices.ContainsFunc(s.TaskSpec.Steps, registersSecrets)
+	return slices.ContainsFunc(s.RetriesStatus, isIncomplete) && s.TaskSpec != nil && slices.ContainsFunc(s.TaskSpec.Steps, pod.RegistersSecrets)
 }
 
 // recordUnseenPod marks the list as incomplete if the attempt's pod may have run, and vanished before recordLocations saw it.
