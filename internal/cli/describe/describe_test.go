@@ -503,7 +503,7 @@ func TestLogIsNotQuotedIfItsContainerDoesNotMaskTheTasksSecrets(t *testing.T) {
 		{"a sidecar beside a step with a secret", sidecar, step, true, false},
 		{"a sidecar with a secret", sidecar, sidecar, false, false},
 		{"a masked step", step, step, true, true},
-		{"a step without masking", step, step, false, false},
+		{"a step for which masking is turned off", step, step, false, true},
 		{"a step beside a sidecar with a secret", step, sidecar, false, true},
 	} {
 		for _, source := range []string{"variable", "volume"} {

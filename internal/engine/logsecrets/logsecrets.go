@@ -15,21 +15,16 @@ import (
 	"millrace/internal/engine/taskrun/pod"
 )
 
-// Withheld returns why a container's log could show a secret that is not masked, or "". Such a log must not be copied, neither to the
+// Withheld returns why a container's log could show a secret that masking cannot hide, or "". Such a log must not be copied, neither to the
 // run's status nor to a report. p is nil if the pod could not be read.
 func Withheld(run *crds.TaskRun, p *corev1.Pod, container string) string {
-	isSidecar, isStep := strings.HasPrefix(container, layout.SidecarPrefix), layout.IsStep(container)
 	switch why := UnknownSecrets(run); {
-	case why != "":
+	case why != "" || !strings.HasPrefix(container, layout.SidecarPrefix):
 		return why
-	case p == nil && (isSidecar || isStep && run.Annotations[crds.AnnotationMaskSecrets] == "false"):
-		return "the pod, which shows whether the task has secrets, could not be read"
 	case p == nil:
-		return ""
-	case isSidecar && (run.Status.TaskSpec == nil || hasSecrets(run, p.Spec.Volumes, slices.Concat(p.Spec.InitContainers, p.Spec.Containers))):
+		return "the pod, which shows whether the task has secrets, could not be read"
+	case run.Status.TaskSpec == nil || hasSecrets(run, p):
 		return "a sidecar does not mask the secrets that a step sends to it"
-	case isStep && !Masks(p) && stepsHaveSecrets(run, p):
-		return "the task has secrets and its steps ran without masking"
 	default:
 		return ""
 	}
@@ -53,21 +48,13 @@ func Masks(p *corev1.Pod) bool {
 	return slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == pod.MaskStateVolume })
 }
 
-func stepsHaveSecrets(run *crds.TaskRun, p *corev1.Pod) bool {
-	return slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool {
-		mounted := slices.DeleteFunc(slices.Clone(p.Spec.Volumes), func(v corev1.Volume) bool {
-			return !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name })
-		})
-		return layout.IsStep(c.Name) && hasSecrets(run, mounted, []corev1.Container{c})
-	})
-}
-
 // hasSecrets does not count the ServiceAccount's token and logins, because tools send each only to its own server.
-func hasSecrets(run *crds.TaskRun, volumes []corev1.Volume, containers []corev1.Container) bool {
-	hasVolume := slices.ContainsFunc(volumes, func(v corev1.Volume) bool {
+func hasSecrets(run *crds.TaskRun, p *corev1.Pod) bool {
+	hasVolume := slices.ContainsFunc(p.Spec.Volumes, func(v corev1.Volume) bool {
 		return pod.HoldsSecrets(v) && !strings.HasPrefix(v.Name, layout.VolumePrefix) && !strings.HasPrefix(v.Name, "kube-api-access-")
 	})
 	hasEarlier := len(secretmarks.Parse(run.Annotations[crds.AnnotationSecretMarks]).Find(run.Spec)) > 0 || run.Annotations[crds.AnnotationSecretFiles] != ""
-	registers := run.Status.TaskSpec != nil && slices.ContainsFunc(run.Status.TaskSpec.Steps, pod.RegistersSecrets)
-	return hasVolume || hasEarlier || registers || slices.ContainsFunc(containers, pod.HasSecretVariables)
+	hasVariables := slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), pod.HasSecretVariables)
+	registers := slices.ContainsFunc(run.Status.TaskSpec.Steps, pod.RegistersSecrets)
+	return hasVolume || hasEarlier || registers || hasVariables
 }
