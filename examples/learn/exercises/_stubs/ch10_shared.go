@@ -16,6 +16,7 @@ type SharedInformer struct {
 }
 
 // NewSharedInformer returns an informer without handlers that is not yet running. Build it on your Informer from chapter 3.
+// That Informer writes its own cache outside your lock, so a late handler's objects must come from a second Cache.
 func NewSharedInformer(source Source, transform func(Object)) *SharedInformer {
 	return &SharedInformer{Cache: NewCache()}
 }

@@ -30,7 +30,7 @@ type MetricsScrape struct {
 }
 
 // A MeteredRunner is a work queue and its workers, with a rate limit and metrics. It is safe for concurrent use.
-// Build it on your WorkQueue and RunWorkers, which need no change.
+// Build it on your WorkQueue and RunWorkers, which need no change. Always return nil to RunWorkers, or it retries without a token.
 type MeteredRunner struct {
 	// Add your fields here.
 }
@@ -48,7 +48,7 @@ func (r *MeteredRunner) Add(key string) {
 //
 //   - After an error, take a token, and ignore the duration. Retry after the longer of the token's delay and chapter 5's backoff.
 //   - After a success, reset the key's backoff. If the duration is positive, reconcile the key again after it, without a token.
-//   - Each reconcile's outcome replaces the key's pending timer. Keep nothing about a key that has no timer.
+//   - Each reconcile's outcome replaces the key's pending timer. After a success without a duration, keep nothing about the key.
 func (r *MeteredRunner) Run(ctx context.Context, workers int, reconcile func(ctx context.Context, key string) (time.Duration, error)) {
 }
 
