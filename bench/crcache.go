@@ -33,7 +33,8 @@ type managerBench struct {
 func managerExperiment(name string, spec server.Spec, options manager.Options, measure func(managerBench, context.Context) ([]float64, error),
 	metrics ...metric,
 ) experiment {
-	spec.Resource, spec.Formats, spec.Objects, spec.Seed = cmp.Or(spec.Resource, server.Pods), []wire.Format{wire.Protobuf}, cmp.Or(spec.Objects, managedPods), 2
+	spec.Resource, spec.Objects = cmp.Or(spec.Resource, server.Pods), cmp.Or(spec.Objects, managedPods)
+	spec.Formats, spec.Seed = []wire.Format{wire.Protobuf}, 2
 	options.Resource = spec.Resource
 	if spec.Resource == server.TaskRuns {
 		spec.Formats = []wire.Format{wire.JSON}

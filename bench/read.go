@@ -39,7 +39,8 @@ func readingTaskRuns() experiment {
 // listingTaskRuns measures the CPU time needed to list 1,000 TaskRuns from the cache.
 func listingTaskRuns() experiment {
 	const id, cached, lists = "list-taskruns", 1000, 5
-	return onTaskRuns(id, []metric{{id: id, unit: "ms", target: readTarget, noisy: true}}, cached, func(c controller, _ []types.NamespacedName) ([]float64, error) {
+	metrics := []metric{{id: id, unit: "ms", target: readTarget, noisy: true}}
+	return onTaskRuns(id, metrics, cached, func(c controller, _ []types.NamespacedName) ([]float64, error) {
 		took, err := cpuPerCall(lists, time.Millisecond, func(int) error {
 			runs, err := c.TaskRuns()
 			if err == nil && len(runs) != cached {

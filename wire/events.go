@@ -119,7 +119,7 @@ func (e *EventReader) handleJSONError(err error) error {
 	if syntax, ok := errors.AsType[*jsonscan.SyntaxError](err); ok {
 		return newSyntaxScanError(syntax)
 	}
-	if e.err = err; !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+	if e.err = err; !errors.Is(e.in.Err, io.EOF) {
 		e.err = fmt.Errorf("read watch event: %w", err)
 	}
 	return e.err

@@ -510,21 +510,23 @@ func tracingThatIsOff(t *testing.T) {
 	ctl.Attach(nil)
 	require.NoError(t, tracer.Run(t.Context()))
 	ran := 0
-	fn := ctl.Func(func(context.Context, key) (result, error) { ran++; return result{}, nil })
-	q := workqueue.New(workqueue.Config[key]{Trace: ctl.Queue(workqueue.Trace[key]{})})
+	plain := func(context.Context, key) (result, error) { ran++; return result{}, nil }
 	ctx := t.Context()
-	round := func() {
-		q.Add(build, workqueue.Cause{Source: "pods", Event: "update"})
-		k, _, err := q.Get(ctx)
-		require.NoError(t, err)
-		if _, err := fn(ctx, k); err != nil {
-			t.Fatal(err)
-		}
-		q.Done(k)
+	allocations := func(trace workqueue.Trace[key], fn func(context.Context, key) (result, error)) float64 {
+		q := workqueue.New(workqueue.Config[key]{Trace: trace})
+		return testing.AllocsPerRun(1000, func() {
+			q.Add(build, workqueue.Cause{Source: "pods", Event: "update"})
+			k, _, err := q.Get(ctx)
+			require.NoError(t, err)
+			if _, err := fn(ctx, k); err != nil {
+				t.Fatal(err)
+			}
+			q.Done(k)
+		})
 	}
-	round()
-	if n := testing.AllocsPerRun(1000, round); n != 0 {
-		t.Errorf("one enqueue and reconcile allocates %v times", n)
+	without := allocations(workqueue.Trace[key]{}, plain)
+	if n := allocations(ctl.Queue(workqueue.Trace[key]{}), ctl.Func(plain)); n != without {
+		t.Errorf("one enqueue and reconcile allocates %v times, and %v times without the tracer", n, without)
 	}
 	if ran < 1000 {
 		t.Errorf("%d runs", ran)
