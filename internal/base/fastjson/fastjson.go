@@ -43,8 +43,7 @@ func UnmarshalValid(raw []byte, into any) error {
 func Try(raw []byte, into any, strict bool) bool {
 	v := reflect.ValueOf(into).Elem()
 	p := planOf(v.Type())
-	d := decoder{strict: strict}
-	d.Data = raw
+	d := decoder{Data: raw, strict: strict}
 	return p != nil && d.decode(p, v)
 }
 

@@ -15,8 +15,8 @@ type Opaque map[string]Opaque
 
 // Object decodes a JSON object into a map, as [Unmarshal] does. The values that opaque selects may stay undecoded json.RawMessages.
 func Object(raw []byte, opaque Opaque) (object map[string]any, err error) {
-	var d decoder
-	if d.Data = raw; d.Peek() == '{' && jsoncursor.Valid(raw) {
+	d := decoder{Data: raw}
+	if d.Peek() == '{' && jsoncursor.Valid(raw) {
 		if fast, ok := d.untypedObject(opaque); ok {
 			return fast, nil
 		}
@@ -28,7 +28,8 @@ func Object(raw []byte, opaque Opaque) (object map[string]any, err error) {
 func (d *decoder) untypedObject(opaque Opaque) (map[string]any, bool) {
 	object, count := map[string]any{}, 0
 	for more := d.Enter(); more; more = d.Next() {
-		name, ok := d.keep(d.Name()), true
+		name := d.keep(d.Name())
+		var ok bool
 		if inside, selected := opaque[name]; selected && inside == nil {
 			object[name] = json.RawMessage(bytes.Clone(d.Value()))
 		} else if object[name], ok = d.untypedValue(inside); !ok {

@@ -521,7 +521,8 @@ func TestLogIsNotQuotedIfItsContainerDoesNotMaskTheTasksSecrets(t *testing.T) {
 					if name == tc.hasSecret && source == "variable" {
 						container.EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{}}}
 					} else if name == tc.hasSecret {
-						container.VolumeMounts, spec.Volumes = []corev1.VolumeMount{{Name: "token"}}, []corev1.Volume{{Name: "token", Secret: &corev1.SecretVolumeSource{}}}
+						container.VolumeMounts = []corev1.VolumeMount{{Name: "token"}}
+						spec.Volumes = []corev1.Volume{{Name: "token", Secret: &corev1.SecretVolumeSource{}}}
 					}
 					spec.Containers = append(spec.Containers, container)
 				}
@@ -530,7 +531,8 @@ func TestLogIsNotQuotedIfItsContainerDoesNotMaskTheTasksSecrets(t *testing.T) {
 				}
 				got := c.text("run", 10)
 				_, logRequests := c.takeRequests()
-				if strings.Contains(got, secret) != tc.quoted || (len(logRequests) > 0) != tc.quoted || strings.Contains(got, "The log is not quoted") == tc.quoted {
+				shown, fetched, explained := strings.Contains(got, secret), len(logRequests) > 0, strings.Contains(got, "The log is not quoted")
+				if shown != tc.quoted || fetched != tc.quoted || explained == tc.quoted {
 					t.Errorf("want a quoted log: %t; got the log requests %q and:\n%s", tc.quoted, logRequests, got)
 				}
 			})

@@ -20,7 +20,7 @@ type Cutter struct {
 // not zero, only the metadata value at that offset is searched. managedFields is the byte range of
 // metadata.managedFields, if known, which avoids scanning it again.
 func (c *Cutter) Find(data []byte, paths fieldpath.List, metadataAt int, managedFields input.Range) []input.Range {
-	*c = Cutter{cursor: cursor{Data: data}, paths: paths, removedRanges: input.Reuse(c.removedRanges), managedFieldsRange: managedFields}
+	*c = Cutter{Data: data, paths: paths, removedRanges: input.Reuse(c.removedRanges), managedFieldsRange: managedFields}
 	pathDepth := 0
 	if metadataAt > 0 {
 		c.Pos, pathDepth = metadataAt, 1

@@ -139,7 +139,8 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
 		command = append(command, "-only_named")
 	}
-	if why := logsecrets.UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }) {
+	sharesFiles := func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }
+	if why := logsecrets.UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, sharesFiles) {
 		command = append(command, "-incomplete="+why)
 	}
 	for _, word := range append(command, secretArgs...) {
