@@ -31,6 +31,9 @@ func LoadGit(tb testing.TB) {
 		}
 		files["usr/lib/git-core/"+script] = string(text)
 	}
+	for _, command := range []string{"upload-pack", "receive-pack"} { // git starts these for a remote that is a directory
+		files["usr/lib/git-core/git-"+command] = "#!/bin/sh\nexec git " + command + ` "$@"` + "\n"
+	}
 	image := Debian(tb, programs, files)
 	Load(tb, image, "docker.io/alpine/git:v2.49.1")
 	Load(tb, image, "docker.io/library/buildpack-deps:scm")
