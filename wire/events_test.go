@@ -27,7 +27,7 @@ func readAll(r *wire.EventReader) []string {
 		var scan *wire.ScanError
 		switch {
 		case errors.As(err, &scan):
-			lines = append(lines, fmt.Sprintf("bad %s: %v", scan.Key, withoutExcerpt(scan.Err)))
+			lines = append(lines, fmt.Sprintf("bad %s: %v", scan.Key, scan.Err))
 		case err != nil:
 			return append(lines, err.Error())
 		case e.Status != nil:
@@ -36,15 +36,6 @@ func readAll(r *wire.EventReader) []string {
 			lines = append(lines, fmt.Sprintf("%s %s@%s %v", e.Type, e.Object.Key(), e.Object.ResourceVersion(), e.InitialEventsEnd))
 		}
 	}
-}
-
-// withoutExcerpt formats err without the text of a bad escape sequence. The standard decoder quotes as much of it as has arrived.
-func withoutExcerpt(err error) string {
-	const problem = "invalid escape sequence"
-	if before, _, found := strings.Cut(fmt.Sprint(err), problem); found {
-		return before + problem
-	}
-	return fmt.Sprint(err)
 }
 
 func event(kind, name, rv string) string {
@@ -148,10 +139,10 @@ func TestStreamContinuesAfterBadObject(t *testing.T) {
 		{"no type", `{"object":{"metadata":{"name":"a"}}}`, `bad /a: unknown watch event type ""`},
 		{"no event", `["ADDED"]`, "bad /: byte 0: want an object with type and object"},
 		{"no JSON", `{"type":"ADDED","object":{"metadata":{"name":"a"},}}`,
-			`bad /a: invalid JSON at byte 50: invalid character '}' at start of string (expecting '"')`},
+			`bad /a: invalid JSON at byte 50: unexpected "}"`},
 		{"a line feed in a string", `{"type":"ADDED","object":{"metadata":{"name":"a","uid":"` + "\n" +
 			`{"type":"ADDED","object":{"metadata":{"name":"c"}}}`,
-			"bad /a: invalid JSON at byte 56: invalid character '\\n' in string (expecting non-control character)\nADDED /c@ false"},
+			"bad /a: invalid JSON at byte 56: unexpected \"\\n\"\nADDED /c@ false"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -323,7 +314,7 @@ func FuzzList(f *testing.F) {
 				}
 				return nil
 			})
-			fmt.Fprintln(&b, meta, withoutExcerpt(err))
+			fmt.Fprintln(&b, meta, err)
 			return b.String()
 		}
 		whole := read(bytes.NewReader(body))

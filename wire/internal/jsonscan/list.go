@@ -25,7 +25,7 @@ func (s *Scanner) ScanList(in *input.Buffer, list *metadata.List, m *metadata.Fi
 		return in.Err
 	})
 	if err != nil && in.Err == nil {
-		in.Err = syntaxError(err)
+		in.Err = syntaxError(err, d.UnreadBuffer(), d.InputOffset())
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
 	"errors"
+	"fmt"
 	"io"
 
 	"millrace/internal/base/jsoncursor"
@@ -60,7 +61,7 @@ func (s *Stream) eventError(err error) error {
 	_ = jsonv2.Unmarshal(s.in.Data, &event, jsoncursor.Lenient()) // fails too, but keeps what precedes the error
 	// Search for the closing newline from the start of the event. If the event was truncated, the decoder has read past that newline.
 	s.in.Pos, s.skip = 0, true
-	return &SyntaxError{Err: syntaxError(err), Identity: event.Object.Metadata}
+	return &SyntaxError{Err: syntaxError(err, s.in.Data, 0), Identity: event.Object.Metadata}
 }
 
 // skipWhitespace moves to the start of the next value. It returns false if the input ends or fails.
@@ -117,16 +118,22 @@ func documentError(data []byte) error {
 	var object partialObject
 	_ = jsonv2.Unmarshal(data, &object, jsoncursor.Lenient()) // fails, but keeps what precedes the error
 	err := jsonv2.Unmarshal(data, new(jsontext.Value), jsoncursor.Lenient())
-	return &SyntaxError{Err: syntaxError(err), Identity: object.Metadata}
+	return &SyntaxError{Err: syntaxError(err, data, 0), Identity: object.Metadata}
 }
 
-// syntaxError converts an error of the standard decoder. It leaves out the path to the value, which can be as long as the input.
-func syntaxError(err error) error {
+// syntaxError converts an error of the standard decoder. data is the input from the offset start. The decoder's own text is left
+// out: it depends on how many bytes each read returned, and includes a path that can be as long as the input.
+func syntaxError(err error, data []byte, start int64) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
-	if e, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-		return &input.SyntaxError{Offset: int(e.ByteOffset), Problem: e.Err.Error()}
+	e, ok := errors.AsType[*jsontext.SyntacticError](err)
+	if !ok {
+		return err
 	}
-	return err
+	problem := "unexpected input"
+	if i := e.ByteOffset - start; 0 <= i && i < int64(len(data)) {
+		problem = fmt.Sprintf("unexpected %q", data[i:i+1])
+	}
+	return &input.SyntaxError{Offset: int(e.ByteOffset), Problem: problem}
 }
