@@ -14,7 +14,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 )

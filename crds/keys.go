@@ -207,27 +207,27 @@ const (
 // The reconcilers write these reports for users and their tools.
 const (
 	AnnotationFailures     = "millrace.dev/failures"           // on the running child of a finally task: which tasks have failed, and why
-	StatusWarnings         = "millrace.dev/warnings"           // what had no effect on the run, as JSON; see package internal/runwarning
+	StatusWarnings         = "millrace.dev/warnings"           // what had no effect on the run, as JSON; see package internal/formats/runwarning
 	StatusFailedLog        = "millrace.dev/failed-log"         // on a TaskRun; see AnnotationKeepFailedLog
 	StatusFailedContainer  = "millrace.dev/failed-container"   // the container that wrote StatusFailedLog
 	StatusFailedSidecarLog = "millrace.dev/failed-sidecar-log" // like StatusFailedLog, for a sidecar that has crashed
 	StatusFailedSidecar    = "millrace.dev/failed-sidecar"     // the container that wrote StatusFailedSidecarLog
-	StatusStepUsage        = "millrace.dev/step-usage"         // on a TaskRun whose attempt has ended; see package internal/stepusage
+	StatusStepUsage        = "millrace.dev/step-usage"         // on a TaskRun whose attempt has ended; see package internal/formats/stepusage
 )
 
 // AnnotationSecretMarks identifies the secrets that results have put in a child run's spec. In a run's status.annotations, it identifies
-// those in the status. Package features/masking writes it, and "millrace describe" also reads it; see package internal/base/secretmarks.
+// those in the status. Package features/masking writes it, and "millrace describe" also reads it; see package internal/formats/secretmarks.
 const AnnotationSecretMarks = "millrace.dev/secret-marks" //nolint:gosec // a key, not a credential
 
 // AnnotationSecretFiles locates the secrets that earlier tasks have left in a child run's workspaces. In a run's status.annotations, it
-// locates those that the run has left. Package features/masking writes and reads it; see package internal/base/secretfiles.
+// locates those that the run has left. Package features/masking writes and reads it; see package internal/formats/secretfiles.
 const AnnotationSecretFiles = "millrace.dev/secret-files" //nolint:gosec // a key, not a credential
 
 // AnnotationSidecarSecrets is "true" on a pod if a sidecar has a secret and can write to a workspace that other tasks get.
 // Package features/masking writes and reads it.
 const AnnotationSidecarSecrets = "millrace.dev/sidecar-secrets" //nolint:gosec // a key, not a credential
 
-// Users write these annotations to keep directories between runs. Read by taskrun; see package internal/buildcache.
+// Users write these annotations to keep directories between runs. Read by taskrun; see package internal/formats/buildcache.
 const (
 	// AnnotationCache lists the build tools and directories whose files a task keeps between runs, in an OCI registry.
 	//   - Value: entries, separated by commas or line breaks. An entry is a tool's name, such as `go` or `npm`, or `NAME=DIRECTORY`.
@@ -278,7 +278,7 @@ const (
 	StatusWorkspaceOutputs = "millrace.dev/workspace-outputs"
 	// StatusWorkspaceSeconds is how long a TaskRun's last pod took to pull and push files. "millrace describe" reads it.
 	StatusWorkspaceSeconds = "millrace.dev/workspace-seconds"
-	// StatusWorkspaceWarning is where releases before 0.8.0 stored the warning WorkspaceFilesDiffer. Package internal/runwarning reads it.
+	// StatusWorkspaceWarning is where releases before 0.8.0 stored the warning WorkspaceFilesDiffer. Package internal/formats/runwarning reads it.
 	StatusWorkspaceWarning = "millrace.dev/workspace-warning"
 	// StatusWorkspaceProblems holds a run's WorkspaceProblems as JSON. Package rerunplan also reads it.
 	StatusWorkspaceProblems = "millrace.dev/workspace-problems"
@@ -394,7 +394,7 @@ const (
 const (
 	// StatusArrival saves a run's place in its concurrency queue while the run waits for a resolver. Package concurrency writes and reads it.
 	StatusArrival = "millrace.dev/arrival"
-	// StatusCodeOrigin says where a top-level run's code comes from, as JSON. Package internal/origin writes and reads it.
+	// StatusCodeOrigin says where a top-level run's code comes from, as JSON. Package internal/formats/origin writes and reads it.
 	StatusCodeOrigin = "millrace.dev/code-origin"
 	// StatusDefaultTimeout is the cluster's default timeout at the time that the run started. Package frozen writes and reads it.
 	StatusDefaultTimeout = "millrace.dev/default-timeout"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/base/buildtools"
+	"millrace/internal/formats/buildtools"
 )
 
 // useCaches adds the variables for the step's build caches. Call the returned function after the command.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"millrace/internal/base/logcipher"
+	"millrace/internal/formats/logcipher"
 )
 
 // A resultCollector runs in a sidecar if results are reported through logs. After the last step, it

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"millrace/internal/base/buildtools"
+	"millrace/internal/formats/buildtools"
 )
 
 // A stepRunner runs one Tekton step, as configured by the entrypoint's flags.

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"testing"
 
-	"millrace/internal/base/logcipher"
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/logcipher"
+	"millrace/internal/formats/secretmarks"
 )
 
 // maskedPod is a fake pod whose steps mask their secrets.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/base/secretfiles"
+	"millrace/internal/formats/secretfiles"
 )
 
 // A sharedVolume is a workspace that tasks use in turn.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/base/logcipher"
+	"millrace/internal/formats/logcipher"
 )
 
 // maxMessageBytes is the kubelet's termination message limit. Pods with many containers get less.

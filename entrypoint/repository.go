@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"millrace/internal/base/redirect"
+	"millrace/internal/formats/redirect"
 )
 
 // fetchedFileName is the file in the step's run directory that exists once git has asked for the commit of "millrace run".

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/base/redirect"
+	"millrace/internal/formats/redirect"
 )
 
 // This file is the server for the URLs that package redirect describes. It speaks the protocol of git daemon on standard input and output.

@@ -31,8 +31,8 @@ import (
 
 	"golang.org/x/term"
 
-	"millrace/internal/base/redirect"
 	"millrace/internal/files/uploads"
+	"millrace/internal/formats/redirect"
 )
 
 // pauseDir is the value of the entrypoint's flag -pause_dir.

@@ -50,8 +50,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/base/secretfiles"
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/secretfiles"
+	"millrace/internal/formats/secretmarks"
 )
 
 // The descriptors that the entrypoint passes to the filter.

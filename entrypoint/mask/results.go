@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"os"
 
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/secretmarks"
 )
 
 // A result is an entry of a termination message.

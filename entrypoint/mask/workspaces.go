@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/base/secretfiles"
+	"millrace/internal/formats/secretfiles"
 )
 
 // workspaces follows secrets through the volumes that a task shares with other tasks; see package secretfiles.

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 )
 
 // TestMain lets a benchmark run the program as a process of its own.

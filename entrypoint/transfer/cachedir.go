@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 )
 
 // prepareCacheDir creates a cache's empty directory, except in a workspace, where steps may test whether it exists.

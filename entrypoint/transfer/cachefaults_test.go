@@ -17,8 +17,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )

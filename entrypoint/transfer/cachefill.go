@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 )
 
 // A cache is extracted straight into its directory, because parallel tasks would see a temporary one in a shared volume.

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
+	"millrace/internal/formats/cachespec"
 )
 
 // The steps may use none of the restored files, and write as many new ones. A cache therefore gets half of its volume's free space.

@@ -18,9 +18,9 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
-	"millrace/internal/base/buildtools"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
+	"millrace/internal/formats/buildtools"
+	"millrace/internal/formats/cachespec"
 )
 
 // restored is what the subcommand "restore" leaves for "save" about one cache.

@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
-	"millrace/internal/buildcache"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )

@@ -28,8 +28,8 @@ import (
 	"syscall"
 	"time"
 
-	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
+	"millrace/internal/formats/cachespec"
 )
 
 // A transfer holds the flags of the subcommands "pull" and "push". Workspace number i is mounted at <dir>/<i>.

@@ -8,8 +8,8 @@ import (
 	"runtime"
 	"time"
 
-	"millrace/internal/base/buildtools"
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/buildtools"
+	"millrace/internal/formats/cachespec"
 )
 
 // awaitDigests waits until the controller adopts a prestarted pod, and takes the digests from the last element of its late values.

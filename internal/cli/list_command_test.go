@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/describe"
 	"millrace/internal/cli/preflight"
+	"millrace/internal/formats/secretmarks"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
 	"millrace/test/util/testserver"

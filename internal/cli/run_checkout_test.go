@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"millrace/crds"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"

@@ -23,9 +23,9 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
 
-	"millrace/internal/base/buildtools"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/files/layers"
+	"millrace/internal/formats/buildtools"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/require"
 )
 

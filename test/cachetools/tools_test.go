@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"testing"
 
-	"millrace/internal/base/buildtools"
+	"millrace/internal/formats/buildtools"
 	"millrace/test/util/require"
 )
 

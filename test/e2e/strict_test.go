@@ -14,9 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
-	"millrace/internal/runwarning"
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/runwarning"
+	"millrace/internal/formats/stepusage"
 	"millrace/test/util/require"
 	"millrace/test/util/testimage"
 )

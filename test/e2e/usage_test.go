@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"testing"
 
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/stepusage"
 	"millrace/test/util/require"
 )
 

@@ -24,8 +24,8 @@ upgrade_from() {
     return
   fi
   unpack_registry
-  [ ! -d ".build/releases/$1/internal/buildcache" ] || export HAS_RECORDS=1
-  [ ! -d ".build/releases/$1/internal/stepusage" ] || export HAS_REPORTS=1
+  [ ! -d ".build/releases/$1/internal/formats/buildcache" ] || export HAS_RECORDS=1
+  [ ! -d ".build/releases/$1/internal/formats/stepusage" ] || export HAS_REPORTS=1
   ! grep -rqF millrace.dev/reads ".build/releases/$1/crds" || export HAS_READS=1
   UPGRADE="$root/test/parity/releases.sh install" go test -count=1 -timeout 1h -tags e2e -v ./test/e2e -run '^TestUpgradeKeepsRegistryWorkspaces$' |
     tee .build/upgrade-registry.log

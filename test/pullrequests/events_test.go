@@ -50,7 +50,7 @@ func TestEachEventGivesTheRightColourAndCache(t *testing.T) {
 			}
 			recorded, err := json.MarshalIndent(h.records, "", "  ")
 			require.NoError(t, err)
-			golden.Compare(t, "../../internal/origin/testdata/pac/"+way+".json", string(recorded)+"\n")
+			golden.Compare(t, "../../internal/formats/origin/testdata/pac/"+way+".json", string(recorded)+"\n")
 		})
 	}
 }

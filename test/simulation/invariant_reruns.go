@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 	"millrace/test/simulation/apiserver"
 )
 

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // This file builds the runs of the workload Trust. Each clones a commit, and tests it with a build cache.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // This file holds the workload Deployments. Its steps change and read a staging server, which no controller can see.

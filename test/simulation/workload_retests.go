@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 	"millrace/test/simulation/apiserver"
 )
 

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 )
 
 func (r *validationReport) validateCache(kind, name, value string, fldPath *field.Path) {

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/retrymemory"
+	"millrace/internal/formats/retrymemory"
 )
 
 func pipelineControls() []string {

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	"millrace/internal/base/velero"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/velero"
 )
 
 // This file tells new objects from stored ones. Millrace's labels and annotations must be right on a new object,

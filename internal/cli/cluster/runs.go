@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/formats/pac"
 	"millrace/reconcile/call"
 )
 

@@ -17,9 +17,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/expression"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
+	"millrace/internal/formats/redirect"
 )
 
 var (

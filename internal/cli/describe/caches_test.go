@@ -3,7 +3,7 @@ package describe
 import (
 	"testing"
 
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/require"
 )
 

@@ -16,9 +16,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/secretfiles"
 	"millrace/internal/cli/command"
-	"millrace/internal/engine/retrywait"
+	"millrace/internal/formats/retrywait"
+	"millrace/internal/formats/secretfiles"
 	"millrace/test/util/golden"
 	"millrace/test/util/require"
 )

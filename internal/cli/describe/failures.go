@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/logsecrets"
-	"millrace/internal/keptlog"
+	"millrace/internal/formats/keptlog"
 )
 
 const podDeleted = "the pod has been deleted"

@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/retrymemory"
+	"millrace/internal/formats/retrymemory"
 )
 
 // StepMemory is the memory that a step had in each attempt.

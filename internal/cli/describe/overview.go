@@ -8,10 +8,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
 	"millrace/internal/cli/identity"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/pac"
 )
 
 // An Overview holds the fields of a Summary by which users find a run in a list.

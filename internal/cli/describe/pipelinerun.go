@@ -16,7 +16,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/rerunplan"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A pipeline builds the tasks of one PipelineRun.

@@ -5,7 +5,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/secretmarks"
 )
 
 // secretsOf returns the marks of the secrets that tasks have passed on in results.

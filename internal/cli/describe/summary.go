@@ -10,12 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/runwarning"
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/runwarning"
+	"millrace/internal/formats/secretmarks"
+	"millrace/internal/formats/stepusage"
 )
 
 // A Summary describes a run. Its JSON form is the output of -o json.

@@ -13,13 +13,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/externalqueue"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/engine/retrywait"
-	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/runwarning"
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/externalqueue"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/retrywait"
+	"millrace/internal/formats/runwarning"
+	"millrace/internal/formats/stepusage"
 )
 
 // newRunTask returns a task with the outcome in a run's condition, or the state Running.

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/test/util/require"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/logs"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // A wait holds the fields Cause and Patience of a logs.Wait.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"millrace/internal/base/collect"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // runWarnings returns a line for each warning that the controller has stored on the run or on a run below it. Tasks that have the same

@@ -12,9 +12,9 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/upload"
+	"millrace/internal/formats/redirect"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"millrace/crds"
-	"millrace/internal/base/externalqueue"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/formats/externalqueue"
 )
 
 // isQueuedByKueue reports whether tekton-kueue would make the run pending. That takes a dry run, because this command makes the

@@ -25,12 +25,12 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/plan"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/uploads"
+	"millrace/internal/formats/redirect"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/git"
+	"millrace/internal/formats/redirect"
 )
 
 // This file builds what the server would have after a push of the commit: origin's branches and the commit's own, with their tags and

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/gitdir"
+	"millrace/internal/formats/redirect"
 	"millrace/test/util/require"
 )
 

@@ -21,7 +21,7 @@ import (
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A Runner starts helper TaskRuns, and tells the user what they wait for.

@@ -17,7 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // An Identity describes a checkout, or the start of a run. What is unknown is empty.

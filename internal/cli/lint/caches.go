@@ -10,8 +10,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/base/collect"
+	"millrace/internal/formats/cachespec"
 )
 
 // checkCaches warns about the entries of crds.AnnotationCache that a task cannot use. Admission reports those that are wrong for any task.

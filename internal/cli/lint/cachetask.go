@@ -14,7 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 )
 
 // A volumeKind says which of a volume's directories can be caches.

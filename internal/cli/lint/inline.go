@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // A propagation holds the params and workspaces of a PipelineRun of Pipelines-as-Code. That tool

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // Pipelines-as-Code replaces {{ NAME }} in the text of a file, where a value can change the YAML

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	crdfields "millrace/internal/api/fields"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // This file decides which of admission's warnings are errors.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/retrywait"
+	"millrace/internal/formats/retrywait"
 )
 
 // setPipeline stores the PipelineRun "build". Each child is a TaskRun "build-TASK" or "build-TASK-INDEX".

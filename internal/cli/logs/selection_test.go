@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/secretmarks"
 	"millrace/test/util/require"
 )
 

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
-	"millrace/internal/engine/retrywait"
+	"millrace/internal/formats/retrywait"
 )
 
 // PauseMessage starts the line that the entrypoint logs when a failed step pauses for millrace run --debug.

@@ -13,9 +13,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/formats/secretmarks"
 )
 
 // An UnknownTaskError means that Config.Tasks or Config.Steps names something that the run does not have.

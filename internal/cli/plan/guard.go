@@ -9,9 +9,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/worktree"
+	"millrace/internal/formats/redirect"
 )
 
 // This file configures git in the steps of a run that gets a directory of the user's. The variable is the one that "git -c" sets, which

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
+	"millrace/internal/formats/redirect"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )

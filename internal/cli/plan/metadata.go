@@ -12,7 +12,7 @@ import (
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/engine/placement"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 )
 
 // newMetadata returns the metadata of a new run. The argument written is the metadata in the user's file. newMetadata sets

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/gitdir"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
+	"millrace/internal/formats/redirect"
 )
 
 // This file gives a run the repository for its own clones; see package redirect. It does not look for the clone. The steps report

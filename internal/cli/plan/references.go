@@ -13,13 +13,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/redirect"
 )
 
 // This file handles the references that do not name a local definition, and the placeholders that have no value.

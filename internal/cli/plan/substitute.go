@@ -15,12 +15,12 @@ import (
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/reference"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
+	"millrace/internal/formats/redirect"
 )
 
 // This file applies what the planner has decided, and supplies the values that the clone would have produced.

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
 	"millrace/internal/cli/cluster"
+	"millrace/internal/formats/pac"
 )
 
 var (

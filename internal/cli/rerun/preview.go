@@ -20,7 +20,6 @@ import (
 	"millrace/internal/api/defaulting"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/mounted"
-	"millrace/internal/base/pac"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/runspec"
@@ -29,7 +28,8 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/objectstate"
+	"millrace/internal/formats/objectstate"
+	"millrace/internal/formats/pac"
 	"millrace/reconcile/call"
 )
 

@@ -20,7 +20,7 @@ import (
 	"millrace/internal/cli/identity"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/engine/rerunplan"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 	"millrace/reconcile/call"
 )
 

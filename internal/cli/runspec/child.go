@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/rerunplan"
+	"millrace/internal/formats/secretmarks"
 )
 
 // ChildName returns the name that every command uses for a child run of parent: its pipeline task, or its combination if that task has a matrix.

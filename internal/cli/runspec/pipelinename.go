@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // generatedSuffix matches the end of a generateName. That of a rerun also has the random suffix of the original run's name.

@@ -24,13 +24,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/helperpod"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/uploads"
+	"millrace/internal/formats/redirect"
 )
 
 // syncAttempts limits how often a sync starts over because a file has changed between hashing and sending.

@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/yamlread"
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/stepusage"
 )
 
 // A History holds the measurements of one step of a pipeline task, oldest first. It has at least one.

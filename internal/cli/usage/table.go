@@ -11,7 +11,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/stepusage"
 )
 
 const mebibyte = 1 << 20

@@ -3,8 +3,8 @@ package metrics
 import (
 	"encoding/json"
 
-	"millrace/internal/base/cachespec"
 	"millrace/internal/controller/stagemetrics"
+	"millrace/internal/formats/cachespec"
 )
 
 // BuildCaches registers the counters of build caches. The returned function counts a TaskRun's crds.StatusCaches.

@@ -2,7 +2,7 @@ package metrics
 
 import (
 	"millrace/internal/controller/stagemetrics"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/waitingpod"
 )
 
 // Prestart registers the counter of waiting pods and returns the function that increments it.

@@ -12,7 +12,7 @@ import (
 	"millrace/internal/controller/runs"
 	"millrace/internal/controller/settings"
 	"millrace/internal/controller/stagemetrics"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/wire"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/editdistance"
-	"millrace/internal/base/pac"
 	"millrace/internal/base/yamlread"
+	"millrace/internal/formats/pac"
 	"millrace/wire"
 )
 

@@ -3,8 +3,8 @@ package runs
 import (
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/base/externalqueue"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/externalqueue"
+	"millrace/internal/formats/pac"
 )
 
 // WaitChanged matches the updates that let a waiting PipelineRun advance without changing its spec: its upload

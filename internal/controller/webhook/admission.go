@@ -15,7 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/velero"
+	"millrace/internal/formats/velero"
 )
 
 // admissionRequest holds the parts of an AdmissionReview that the webhook uses.

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // A cancellableRun holds the fields of a PipelineRun that safeCancellation reads. They are the same in v1 and v1beta1.

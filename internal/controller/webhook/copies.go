@@ -7,7 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
-	"millrace/internal/base/velero"
+	"millrace/internal/formats/velero"
 )
 
 // controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. There are three cases:

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // WithOptionalSource marks a variable's Secret or ConfigMap as optional. It is for a stepTemplate variable that a step redeclares with an

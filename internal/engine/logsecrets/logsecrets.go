@@ -9,10 +9,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/secretfiles"
-	"millrace/internal/base/secretmarks"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/secretfiles"
+	"millrace/internal/formats/secretmarks"
 )
 
 // Withheld returns why a container's log could show a secret that masking cannot hide, or "". Such a log must not be copied, neither to the

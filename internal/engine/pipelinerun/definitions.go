@@ -20,7 +20,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // ResolutionScope returns the scope in which the run's references are resolved.

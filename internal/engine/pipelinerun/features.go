@@ -14,7 +14,7 @@ import (
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/timing"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile"
 )
 

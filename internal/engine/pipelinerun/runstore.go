@@ -10,7 +10,7 @@ import (
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A runRecord is all that the reconciler remembers about one PipelineRun. It shrinks to

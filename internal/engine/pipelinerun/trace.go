@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // Trace holds optional hooks. They run on the reconcile worker's goroutine and block it.

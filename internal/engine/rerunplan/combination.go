@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/secretmarks"
 )
 
 // CombinationName formats the result of MatrixValues as a name, such as test[os=linux python=3.13]. It hides the marked secrets.

@@ -12,9 +12,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/graph"
-	"millrace/internal/base/velero"
 	"millrace/internal/engine/lostfiles"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/velero"
 )
 
 // A Record is the state of a TaskRun, CustomRun or nested PipelineRun, read from the API server.

@@ -14,8 +14,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/mounted"
-	"millrace/internal/base/pac"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/formats/pac"
 )
 
 // Reads is the value of crds.StatusReads. It maps KIND/NAME to that object's objectstate.State.Digest, which is empty if the object did not exist.

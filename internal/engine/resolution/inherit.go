@@ -7,9 +7,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/conversion"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/velero"
 	"millrace/internal/engine/variables"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/velero"
 )
 
 // Inherited returns the labels and annotations that a run takes from its definition and

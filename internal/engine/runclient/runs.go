@@ -12,9 +12,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/rejection"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
+	"millrace/internal/formats/secretmarks"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )

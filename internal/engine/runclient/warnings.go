@@ -7,9 +7,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/beside"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
+	"millrace/internal/formats/secretmarks"
 )
 
 // Warn returns a warning for the caller to keep until the run's next status write. A completed run has no further write, so it gets only the Event.

@@ -18,7 +18,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 	"millrace/reconcile/call"
 )
 

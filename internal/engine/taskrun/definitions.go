@@ -11,9 +11,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/taskspec"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runwarning"
 )
 
 // observeTask loads the Task of a run that has no status.taskSpec yet.

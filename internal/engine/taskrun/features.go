@@ -9,7 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A Feature attaches an optional feature to the reconciler. A hook may be nil. Package features lists the features, and

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 	"millrace/reconcile"
 	"millrace/test/util/fixture"
 	"millrace/test/util/golden"

@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/transcript"
 )
 

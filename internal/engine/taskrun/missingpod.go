@@ -17,9 +17,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )

@@ -13,9 +13,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/placement"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 )
 
 // observe reads the run and its related objects. It leaves Run nil if the run does not exist.

@@ -18,7 +18,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/placement"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
 )

@@ -11,7 +11,7 @@ import (
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/fixture"
 )
 

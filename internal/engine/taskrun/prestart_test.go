@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
 )

@@ -13,9 +13,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/rejection"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 	"millrace/reconcile/call"
 )
 

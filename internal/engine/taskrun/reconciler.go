@@ -11,11 +11,11 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/placement"
-	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/retrywait"
 	"millrace/reconcile"
 )
 

@@ -12,12 +12,12 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile"
 )
 

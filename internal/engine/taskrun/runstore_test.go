@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // observedAfter returns what a reconcile knows of a run with this submission, after the watch has reported the deletion of its pod.

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/base/mounted"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/pod"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // observeCredentials finds the git and registry credentials of the pod's ServiceAccount. It makes

@@ -22,8 +22,8 @@ import (
 	"millrace/indexer"
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
 )

@@ -37,106 +37,106 @@ internal/api/fields_test: [crds]
 internal/api/graph: [crds, internal/api/reference, internal/base/jsontree]
 internal/api/reference: [crds, test/util/cputime]
 internal/api/validation: [crds, internal/api/defaulting, internal/api/expression, internal/api/fields, internal/api/graph, internal/api/reference,
-  internal/base/cachespec, internal/base/velero, internal/origin, internal/retrymemory, test/util/cputime]
-entrypoint: [internal/base/buildtools, internal/base/logcipher, internal/base/redirect, internal/base/secretfiles, internal/base/secretmarks, test/util/race,
+  internal/formats/cachespec, internal/formats/velero, internal/formats/origin, internal/formats/retrymemory, test/util/cputime]
+entrypoint: [internal/formats/buildtools, internal/formats/logcipher, internal/formats/redirect, internal/formats/secretfiles, internal/formats/secretmarks, test/util/race,
   test/util/require]
 entrypoint/cel: [internal/api/expression]
-entrypoint/local: [internal/base/redirect, internal/files/uploads]
-entrypoint/mask: [internal/base/secretfiles, internal/base/secretmarks, test/util/require]
-entrypoint/transfer: [crds, internal/base/buildtools, internal/base/cachespec, internal/buildcache, internal/files/layers, internal/network/logins,
+entrypoint/local: [internal/formats/redirect, internal/files/uploads]
+entrypoint/mask: [internal/formats/secretfiles, internal/formats/secretmarks, test/util/require]
+entrypoint/transfer: [crds, internal/formats/buildtools, internal/formats/cachespec, internal/formats/buildcache, internal/files/layers, internal/network/logins,
   internal/network/plainhttp, test/util/filetest, test/util/hostedregistry, test/util/require]
-internal/base/logcipher: []
-internal/base/secretfiles: [test/util/require]
-internal/base/secretmarks: [test/util/require]
+internal/formats/logcipher: []
+internal/formats/secretfiles: [test/util/require]
+internal/formats/secretmarks: [test/util/require]
 internal/files/archive: [test/util/filetest]
-internal/base/redirect: []
+internal/formats/redirect: []
 internal/files/layers: [internal/files/archive, internal/network/plainhttp, test/util/filetest]
 internal/files/uploads: [internal/files/archive, test/util/filetest, test/util/require]
 internal/network/imagelookup: [internal/base/imageconfig, internal/network/egress, internal/network/registry, test/util/fixture]
 internal/network/logins: []
 internal/network/plainhttp: []
 internal/controller/webhook: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/fastjson,
-  internal/base/jsoncursor, internal/base/pac, internal/base/velero, internal/controller/webhook/certificate, internal/engine/variables, test/simulation/apiserver, test/util/cputime,
+  internal/base/jsoncursor, internal/formats/pac, internal/formats/velero, internal/controller/webhook/certificate, internal/engine/variables, test/simulation/apiserver, test/util/cputime,
   test/util/race, test/util/require, test/util/testserver]
 internal/controller/webhook/certificate: [crds, test/simulation/apiserver, test/util/require, test/util/testserver]
 
 # The reconcilers.
-internal/buildcache: [crds, internal/base/cachespec, internal/origin, test/util/require]
-internal/objectstate: [crds, internal/base/mounted, test/util/require]
-internal/origin: [crds, internal/base/collect, internal/base/pac, test/util/require]
-internal/retrymemory: [crds, internal/base/collect, test/util/require]
-internal/stepusage: [crds]
+internal/formats/buildcache: [crds, internal/formats/cachespec, internal/formats/origin, test/util/require]
+internal/formats/objectstate: [crds, internal/base/mounted, test/util/require]
+internal/formats/origin: [crds, internal/base/collect, internal/formats/pac, test/util/require]
+internal/formats/retrymemory: [crds, internal/base/collect, test/util/require]
+internal/formats/stepusage: [crds]
 reconcile/call: [internal/base/fastjson, internal/base/partial]
-internal/engine/features/concurrency: [crds, fifo, indexer, internal/api/validation, internal/base/collect, internal/base/externalqueue, internal/base/notes,
-  internal/base/pac, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/failure,
+internal/engine/features/concurrency: [crds, fifo, indexer, internal/api/validation, internal/base/collect, internal/formats/externalqueue, internal/base/notes,
+  internal/formats/pac, internal/engine/pipelinerun, internal/engine/pipelinerun/children, internal/engine/pipelinerun/failure,
   internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope,
   internal/engine/runclient, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/planner, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/timing, internal/engine/variables, internal/origin, reconcile/call, wire]
+  internal/engine/taskrun/taskspec, internal/engine/timing, internal/engine/variables, internal/formats/origin, reconcile/call, wire]
 internal/engine/controls: [crds]
 internal/engine/coschedule: [crds, fifo, indexer, internal/engine/placement, reconcile/call, wire]
-internal/engine/frozen: [crds]
+internal/formats/frozen: [crds]
 internal/engine/beside: [crds, internal/api/validation]
-internal/engine/childname: []
+internal/formats/childname: []
 internal/engine/describe: [crds]
 internal/engine/features: [crds, internal/engine/features/caches, internal/engine/features/concurrency, internal/engine/features/failedlog,
   internal/engine/features/failures, internal/engine/features/local, internal/engine/features/masking, internal/engine/features/memory,
   internal/engine/features/prestart, internal/engine/features/registryworkspaces, internal/engine/features/rerun, internal/engine/features/reserve,
   internal/engine/features/restores, internal/engine/features/takeover, internal/engine/features/usage, internal/engine/pipelinerun, internal/engine/taskrun]
-internal/engine/features/caches: [crds, internal/api/validation, internal/base/buildtools, internal/base/cachespec, internal/base/collect,
-  internal/base/imageconfig, internal/base/notes, internal/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/resolution,
-  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/origin, internal/runwarning, reconcile/call,
+internal/engine/features/caches: [crds, internal/api/validation, internal/formats/buildtools, internal/formats/cachespec, internal/base/collect,
+  internal/base/imageconfig, internal/base/notes, internal/formats/buildcache, internal/engine/features/masking, internal/engine/rejection, internal/engine/resolution,
+  internal/engine/taskrun, internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/formats/origin, internal/formats/runwarning, reconcile/call,
   test/util/fixture, test/util/require]
 internal/engine/features/failedlog: [crds, internal/base/collect, internal/base/notes, internal/engine/logsecrets, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/keptlog, internal/runwarning, reconcile/call]
-internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/base/secretmarks, internal/engine/pipelinerun,
+  internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/formats/keptlog, internal/formats/runwarning, reconcile/call]
+internal/engine/features/failures: [crds, internal/base/collect, internal/base/notes, internal/formats/secretmarks, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
-  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/keptlog, internal/runwarning, reconcile/call, test/util/require]
-internal/engine/features/local: [crds, internal/base/collect, internal/base/externalqueue, internal/base/notes, internal/base/redirect,
+  internal/engine/rerunplan, internal/engine/taskrun, internal/engine/taskrun/planner, internal/formats/keptlog, internal/formats/runwarning, reconcile/call, test/util/require]
+internal/engine/features/local: [crds, internal/base/collect, internal/formats/externalqueue, internal/base/notes, internal/formats/redirect,
   internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo,
-  internal/engine/resolution, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
+  internal/engine/resolution, internal/engine/taskrun, internal/engine/taskrun/failure, internal/formats/layout, internal/engine/taskrun/planner,
   internal/engine/taskrun/pod, internal/engine/taskrun/taskspec, internal/engine/timing, test/util/fixture, test/util/require]
-internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/secretfiles,
-  internal/base/secretmarks, internal/engine/logsecrets, internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
+internal/engine/features/masking: [crds, internal/api/graph, internal/api/validation, internal/base/collect, internal/base/notes, internal/formats/secretfiles,
+  internal/formats/secretmarks, internal/engine/logsecrets, internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children,
   internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner,
   internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/pipelinerun/scope, internal/engine/taskrun,
-  internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, reconcile/call,
+  internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, reconcile/call,
   test/util/fixture, test/util/require]
-internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/engine/taskrun/layout,
-  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/retrymemory,
+internal/engine/features/memory: [crds, internal/engine/features/reserve, internal/engine/taskrun, internal/formats/layout,
+  internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/formats/retrymemory,
   test/util/fixture]
 internal/engine/features/registryworkspaces: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/imageconfig,
   internal/base/notes, internal/engine/controls, internal/engine/legacy, internal/engine/lostfiles, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure,
   internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/rerunplan,
-  internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/engine/taskrun, internal/engine/taskrun/failure, internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
   internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/taskrun/transfer, internal/engine/taskrun/workspace, internal/engine/timing,
-  internal/runwarning, test/util/fixture, test/util/require]
-internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
-  internal/runwarning, test/util/fixture]
-internal/engine/features/restores: [crds, internal/base/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,
+  internal/formats/runwarning, test/util/fixture, test/util/require]
+internal/engine/features/reserve: [crds, internal/engine/taskrun, internal/formats/layout, internal/engine/taskrun/pod, internal/engine/taskrun/taskspec,
+  internal/formats/runwarning, test/util/fixture]
+internal/engine/features/restores: [crds, internal/formats/velero, internal/engine/pipelinerun, internal/engine/pipelinerun/failure,
   internal/engine/pipelinerun/planner, internal/engine/taskrun, internal/engine/taskrun/failure, internal/engine/taskrun/planner]
 internal/engine/features/takeover: [crds, internal/base/collect, internal/base/notes, internal/engine/beside, internal/engine/legacy,
   internal/engine/pipelinerun, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo,
   internal/engine/placement, internal/engine/taskrun, internal/engine/taskrun/planner, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
   internal/engine/taskrun/workspace]
-internal/engine/features/usage: [crds, internal/base/collect, internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner,
-  internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/stepusage]
-internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/engine/taskrun/layout, internal/engine/variables]
-internal/engine/logsecrets: [crds, internal/base/secretfiles, internal/base/secretmarks, internal/engine/taskrun/layout, internal/engine/taskrun/pod]
+internal/engine/features/usage: [crds, internal/base/collect, internal/engine/taskrun, internal/formats/layout, internal/engine/taskrun/planner,
+  internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/formats/stepusage]
+internal/engine/legacy: [crds, internal/api/graph, internal/engine/pipelinerun/expand, internal/formats/layout, internal/engine/variables]
+internal/engine/logsecrets: [crds, internal/formats/secretfiles, internal/formats/secretmarks, internal/formats/layout, internal/engine/taskrun/pod]
 internal/engine/lostfiles: [crds, internal/engine/legacy]
 internal/engine/pipelinerun: [crds, fifo, indexer, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/notes,
-  internal/base/pac, internal/base/partial, internal/engine/beside, internal/engine/controls, internal/engine/pipelinerun/check,
+  internal/formats/pac, internal/base/partial, internal/engine/beside, internal/engine/controls, internal/engine/pipelinerun/check,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
   internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
-  internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/status, internal/engine/timing, internal/engine/variables,
-  internal/runwarning, reconcile, reconcile/call, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
+  internal/engine/runclient, internal/formats/layout, internal/engine/taskrun/status, internal/engine/timing, internal/engine/variables,
+  internal/formats/runwarning, reconcile, reconcile/call, test/util/golden, test/util/reconciletest, test/util/transcript, test/util/verdicts, wire]
 internal/engine/pipelinerun/check: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation,
-  internal/engine/childname, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix,
-  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables, internal/runwarning]
-internal/engine/pipelinerun/children: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/notes, internal/base/pac,
+  internal/formats/childname, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix,
+  internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/resolution, internal/engine/variables, internal/formats/runwarning]
+internal/engine/pipelinerun/children: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/notes, internal/formats/pac,
   internal/engine/controls, internal/engine/legacy, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo,
-  internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/origin]
+  internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/resolution, internal/engine/variables, internal/formats/origin]
 internal/engine/pipelinerun/dag: [crds, internal/api/expression, internal/api/graph, internal/api/reference, internal/base/notes, internal/engine/controls,
   internal/engine/legacy, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix,
   internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/scope, internal/engine/variables]
@@ -144,15 +144,15 @@ internal/engine/pipelinerun/expand: [crds, internal/api/reference, internal/engi
 internal/engine/pipelinerun/failure: [crds]
 internal/engine/pipelinerun/matrix: [crds, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/variables]
 internal/engine/pipelinerun/planner: [crds, internal/api/defaulting, internal/base/collect, internal/base/notes, internal/engine/controls,
-  internal/engine/describe, internal/engine/frozen, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
+  internal/engine/describe, internal/formats/frozen, internal/engine/pipelinerun/check, internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag,
   internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
   internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/timing,
-  internal/engine/variables, internal/origin, internal/runwarning]
-internal/engine/pipelinerun/runinfo: [crds, internal/engine/childname, internal/engine/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
+  internal/engine/variables, internal/formats/origin, internal/formats/runwarning]
+internal/engine/pipelinerun/runinfo: [crds, internal/formats/childname, internal/formats/frozen, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/resolution, internal/engine/timing, internal/engine/variables]
 internal/engine/pipelinerun/runstatus: [crds, internal/api/reference, internal/base/collect, internal/engine/describe, internal/engine/pipelinerun/dag,
   internal/engine/pipelinerun/expand, internal/engine/pipelinerun/failure, internal/engine/pipelinerun/runinfo, internal/engine/timing,
-  internal/engine/variables, internal/origin]
+  internal/engine/variables, internal/formats/origin]
 internal/engine/pipelinerun/scope: [crds, internal/api/graph, internal/api/reference, internal/engine/legacy, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/matrix, internal/engine/pipelinerun/runinfo, internal/engine/variables]
 internal/engine/pipelinerun_test: [internal/controller/settings, internal/engine/features, internal/engine/features/concurrency,
@@ -161,50 +161,50 @@ internal/engine/placement: [crds, internal/api/defaulting]
 internal/engine/rejection: []
 internal/engine/taskrun: [crds, indexer, internal/api/defaulting, internal/api/validation, internal/base/imageconfig, internal/base/mounted,
   internal/base/notes, internal/engine/beside, internal/engine/coschedule, internal/engine/placement, internal/engine/rejection, internal/engine/resolution,
-  internal/engine/retrywait, internal/engine/runclient, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/formats/retrywait, internal/engine/runclient, internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
   internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables,
-  internal/network/imagelookup, internal/network/registry, internal/runwarning, reconcile, reconcile/call, test/util/fixture, test/util/golden,
+  internal/network/imagelookup, internal/network/registry, internal/formats/runwarning, reconcile, reconcile/call, test/util/fixture, test/util/golden,
   test/util/reconciletest, test/util/require, test/util/transcript, test/util/verdicts, wire]
 internal/engine/taskrun/failure: [crds]
-internal/engine/taskrun/layout: [crds, internal/engine/childname]
-internal/engine/taskrun/planner: [crds, internal/base/collect, internal/base/notes, internal/engine/controls, internal/engine/describe, internal/engine/frozen,
-  internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/engine/retrywait, internal/engine/taskrun/failure,
-  internal/engine/taskrun/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
-  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/retrymemory, internal/runwarning]
+internal/formats/layout: [crds, internal/formats/childname]
+internal/engine/taskrun/planner: [crds, internal/base/collect, internal/base/notes, internal/engine/controls, internal/engine/describe, internal/formats/frozen,
+  internal/engine/placement, internal/engine/rejection, internal/engine/resolution, internal/formats/retrywait, internal/engine/taskrun/failure,
+  internal/formats/layout, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec,
+  internal/engine/taskrun/workspace, internal/engine/timing, internal/engine/variables, internal/formats/retrymemory, internal/formats/runwarning]
 internal/engine/taskrun/pod: [crds, internal/api/defaulting, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/imageconfig,
   internal/base/kubeletvars, internal/base/mounted, internal/base/notes, internal/engine/legacy, internal/engine/resolution, internal/engine/taskrun/failure,
-  internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, test/util/cputime,
+  internal/formats/layout, internal/engine/taskrun/taskspec, internal/engine/taskrun/workspace, internal/engine/variables, test/util/cputime,
   test/util/fixture]
-internal/engine/taskrun/status: [crds, internal/base/collect, internal/base/logcipher, internal/engine/controls, internal/engine/describe,
-  internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/taskspec, test/util/fixture]
+internal/engine/taskrun/status: [crds, internal/base/collect, internal/formats/logcipher, internal/engine/controls, internal/engine/describe,
+  internal/engine/taskrun/failure, internal/formats/layout, internal/engine/taskrun/taskspec, test/util/fixture]
 internal/engine/taskrun/taskspec: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/api/validation,
-  internal/engine/childname, internal/engine/resolution, internal/engine/taskrun/failure, internal/engine/taskrun/layout, internal/engine/taskrun/workspace,
-  internal/engine/variables, internal/runwarning, test/util/cputime, test/util/fixture]
-internal/engine/taskrun/transfer: [crds, internal/base/notes, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
+  internal/formats/childname, internal/engine/resolution, internal/engine/taskrun/failure, internal/formats/layout, internal/engine/taskrun/workspace,
+  internal/engine/variables, internal/formats/runwarning, test/util/cputime, test/util/fixture]
+internal/engine/taskrun/transfer: [crds, internal/base/notes, internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod,
   internal/network/plainhttp, test/util/fixture]
-internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/engine/taskrun/layout, internal/engine/variables]
+internal/engine/taskrun/workspace: [crds, internal/api/validation, internal/formats/layout, internal/engine/variables]
 internal/engine/taskrun_test: [internal/controller/settings, internal/engine/features, internal/engine/features/concurrency, internal/engine/features/prestart]
 internal/engine/features/prestart: [crds, fifo, handler, indexer, internal/api/reference, internal/api/validation, internal/base/kubeletvars,
-  internal/base/mounted, internal/base/notes, internal/base/pac, internal/base/secretmarks, internal/engine/childname, internal/engine/pipelinerun,
+  internal/base/mounted, internal/base/notes, internal/formats/pac, internal/formats/secretmarks, internal/formats/childname, internal/engine/pipelinerun,
   internal/engine/pipelinerun/children, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand, internal/engine/pipelinerun/planner,
-  internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rejection, internal/engine/taskrun, internal/engine/taskrun/layout,
+  internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rejection, internal/engine/taskrun, internal/formats/layout,
   internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status, internal/engine/taskrun/taskspec, internal/engine/timing,
-  internal/engine/variables, internal/engine/waitingpod, internal/objectstate, internal/runwarning, reconcile, reconcile/call, test/util/fixture,
+  internal/engine/variables, internal/formats/waitingpod, internal/formats/objectstate, internal/formats/runwarning, reconcile, reconcile/call, test/util/fixture,
   test/util/reconciletest, wire, workqueue]
-internal/engine/features/rerun: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes, internal/base/pac,
+internal/engine/features/rerun: [crds, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/notes, internal/formats/pac,
   internal/engine/pipelinerun, internal/engine/pipelinerun/check, internal/engine/pipelinerun/dag, internal/engine/pipelinerun/expand,
   internal/engine/pipelinerun/failure, internal/engine/pipelinerun/planner, internal/engine/pipelinerun/runinfo, internal/engine/pipelinerun/runstatus,
   internal/engine/pipelinerun/scope, internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/runclient,
-  internal/engine/taskrun, internal/engine/taskrun/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
-  internal/engine/taskrun/taskspec, internal/objectstate, internal/origin, internal/runwarning, reconcile/call]
-internal/engine/resolution: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/base/velero,
-  internal/base/yamlread, internal/engine/variables, internal/origin]
-internal/engine/retrywait: [crds, internal/base/collect]
-internal/engine/runclient: [crds, internal/api/validation, internal/base/collect, internal/base/secretmarks, internal/engine/beside, internal/engine/rejection,
-  internal/engine/resolution, internal/runwarning, reconcile, reconcile/call, wire]
+  internal/engine/taskrun, internal/formats/layout, internal/engine/taskrun/planner, internal/engine/taskrun/pod, internal/engine/taskrun/status,
+  internal/engine/taskrun/taskspec, internal/formats/objectstate, internal/formats/origin, internal/formats/runwarning, reconcile/call]
+internal/engine/resolution: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/validation, internal/formats/velero,
+  internal/base/yamlread, internal/engine/variables, internal/formats/origin]
+internal/formats/retrywait: [crds, internal/base/collect]
+internal/engine/runclient: [crds, internal/api/validation, internal/base/collect, internal/formats/secretmarks, internal/engine/beside, internal/engine/rejection,
+  internal/engine/resolution, internal/formats/runwarning, reconcile, reconcile/call, wire]
 internal/engine/timing: []
 internal/engine/variables: [crds, internal/api/defaulting, internal/api/expression, internal/api/reference, internal/base/jsontree, test/util/cputime]
-internal/engine/waitingpod: []
+internal/formats/waitingpod: []
 
 # Test support.
 test/util/audit: []
@@ -221,7 +221,7 @@ test/util/modelcluster: [test/simulation/apiserver, test/simulation/kubelet, tes
 test/util/race: []
 test/util/remotes: []
 test/util/require: []
-test/simulation: [crds, internal/base/pac, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/golden]
+test/simulation: [crds, internal/formats/pac, test/simulation/apiserver, test/simulation/kubelet, test/simulation/schedule, test/util/golden]
 test/simulation/apiserver: [crds, wire]
 test/simulation/conformance: [test/simulation/apiserver, test/util/golden]
 test/simulation/kubelet: [test/simulation/apiserver, test/simulation/schedule]
@@ -239,18 +239,18 @@ test/util/transcript: []
 test/util/verdicts: []
 
 # The process around the stages. Package main may import everything.
-internal/cli: [crds, fifo, handler, indexer, internal/base/secretmarks, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
+internal/cli: [crds, fifo, handler, indexer, internal/formats/secretmarks, internal/cli/cluster, internal/cli/cmd/attach, internal/cli/cmd/caches,
   internal/cli/cmd/cancel, internal/cli/cmd/config, internal/cli/cmd/deleteruns, internal/cli/cmd/describe, internal/cli/cmd/download,
   internal/cli/cmd/initrepo, internal/cli/cmd/lint, internal/cli/cmd/list, internal/cli/cmd/logs, internal/cli/cmd/man, internal/cli/cmd/preflight,
   internal/cli/cmd/prune, internal/cli/cmd/rerun, internal/cli/cmd/resources, internal/cli/cmd/run, internal/cli/cmd/version, internal/cli/cmd/why,
   internal/cli/command, internal/cli/describe, internal/cli/git, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec,
-  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, internal/origin, reconcile, reflector,
+  internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, internal/formats/origin, reconcile, reflector,
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
 internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
-internal/cli/cluster: [crds, internal/base/collect, internal/base/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
+internal/cli/cluster: [crds, internal/base/collect, internal/formats/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
-internal/cli/cmd/caches: [crds, internal/base/buildtools, internal/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
+internal/cli/cmd/caches: [crds, internal/formats/buildtools, internal/formats/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
   internal/cli/terminal, internal/controller/config/option, internal/engine/resolution, internal/engine/runclient, reconcile/call]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
 internal/cli/cmd/config: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/terminal, internal/controller/config,
@@ -282,66 +282,66 @@ internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli
 internal/cli/command: [internal/base/yamlread, internal/cli/lint, internal/cli/terminal, test/util/require]
 internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
 internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
-internal/cli/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/base/redirect,
+internal/cli/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/formats/redirect,
   internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
-internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/base/cachespec, internal/base/collect, internal/base/externalqueue,
-  internal/base/pac, internal/base/secretfiles, internal/base/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs,
+internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/formats/cachespec, internal/base/collect, internal/formats/externalqueue,
+  internal/formats/pac, internal/formats/secretfiles, internal/formats/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/logsecrets, internal/engine/rerunplan,
-  internal/engine/retrywait, internal/engine/taskrun/layout, internal/keptlog, internal/origin, internal/retrymemory, internal/runwarning, internal/stepusage,
+  internal/formats/retrywait, internal/formats/layout, internal/formats/keptlog, internal/formats/origin, internal/formats/retrymemory, internal/formats/runwarning, internal/formats/stepusage,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
 internal/cli/execute: [crds, internal/engine/variables,
-  internal/api/defaulting, internal/base/collect, internal/base/externalqueue, internal/base/redirect, internal/cli/cluster,
+  internal/api/defaulting, internal/base/collect, internal/formats/externalqueue, internal/formats/redirect, internal/cli/cluster,
   internal/cli/command, internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git,
   internal/cli/helperpod, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec,
   internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest,
   test/util/require, test/util/testserver]
 internal/cli/git: [internal/cli/identity, test/util/filetest, test/util/require]
-internal/cli/gitdir: [internal/base/redirect, internal/cli/git, internal/files/uploads, test/util/require]
+internal/cli/gitdir: [internal/formats/redirect, internal/cli/git, internal/files/uploads, test/util/require]
 internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
-  internal/engine/timing, internal/engine/variables, internal/runwarning, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/identity: [crds, internal/base/collect, internal/base/pac, test/util/require]
+  internal/engine/timing, internal/engine/variables, internal/formats/runwarning, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
+internal/cli/identity: [crds, internal/base/collect, internal/formats/pac, test/util/require]
 internal/cli/lastrun: [crds, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/describe, internal/cli/lint,
   internal/cli/runspec, internal/cli/worktree]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
-  internal/api/validation, internal/base/cachespec, internal/base/collect, internal/base/editdistance, internal/base/pac, internal/base/utf8text,
+  internal/api/validation, internal/formats/cachespec, internal/base/collect, internal/base/editdistance, internal/formats/pac, internal/base/utf8text,
   internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver,
   test/util/cputime, test/util/require]
 internal/cli/live: [internal/base/collect, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
-internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/base/secretmarks, internal/cli/cluster, internal/cli/command,
-  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/engine/retrywait, reconcile/call, test/simulation/apiserver, test/util/require,
+internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/formats/secretmarks, internal/cli/cluster, internal/cli/command,
+  internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/formats/retrywait, reconcile/call, test/simulation/apiserver, test/util/require,
   test/util/testserver]
 internal/cli/plan: [crds, internal/files/uploads,
   internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/collect,
-  internal/base/redirect, internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/gitdir, internal/cli/lint, internal/cli/runspec,
+  internal/formats/redirect, internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/gitdir, internal/cli/lint, internal/cli/runspec,
   internal/cli/worktree, internal/engine/pipelinerun/matrix, internal/engine/placement, internal/engine/resolution, internal/engine/variables,
-  internal/files/uploads, internal/origin, test/util/filetest, test/util/require]
+  internal/files/uploads, internal/formats/origin, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, internal/api/defaulting,
   internal/api/reference, internal/api/validation, internal/base/collect, internal/cli/cluster, internal/cli/runspec,
   internal/cli/terminal, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   internal/controller/config, internal/controller/manager, internal/controller/settings, internal/engine/rerunplan, internal/engine/resolution,
   internal/remote/resolver, internal/remote/resolver/git, test/util/golden, test/util/require, test/util/testserver]
 internal/cli/project: [internal/base/utf8text, internal/base/yamlread, internal/cli/git, internal/cli/identity, internal/cli/worktree]
-internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/mounted, internal/base/pac,
+internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, internal/base/collect, internal/base/mounted, internal/formats/pac,
   internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/runspec, internal/cli/terminal, internal/engine/pipelinerun,
   internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/variables,
-  internal/objectstate, internal/origin, reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
+  internal/formats/objectstate, internal/formats/origin, reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/identity, internal/cli/project,
   internal/cli/runspec, internal/cli/settings, internal/cli/terminal, internal/controller/config/option]
 internal/cli/runlist: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/describe, internal/cli/runspec,
   internal/cli/terminal, test/util/require]
-internal/cli/runspec: [crds, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/pac, internal/base/secretmarks,
+internal/cli/runspec: [crds, internal/api/graph, internal/api/reference, internal/base/collect, internal/formats/pac, internal/formats/secretmarks,
   internal/engine/rerunplan, test/util/require]
 internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
 internal/cli/settings: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
 internal/cli/sleep: []
 internal/cli/terminal: [internal/base/collect]
-internal/cli/upload: [crds, internal/base/collect, internal/base/redirect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod,
+internal/cli/upload: [crds, internal/base/collect, internal/formats/redirect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod,
   internal/cli/identity, internal/cli/plan, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/uploads,
   reconcile/call, test/util/require]
-internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/stepusage, test/util/require]
+internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/formats/stepusage, test/util/require]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,
   test/simulation/apiserver, test/util/require, test/util/testserver, workqueue]
 internal/cli/worktree: [crds, internal/base/collect, internal/base/utf8text, internal/cli/git, internal/cli/gitdir, internal/cli/sleep, internal/cli/terminal,
@@ -352,7 +352,7 @@ internal/controller/config/option: []
 internal/base/deepcopy: [crds]
 internal/remote/dryrun: [crds, internal/api/validation, internal/base/collect, internal/engine/rejection, internal/engine/resolution, reconcile/call]
 internal/network/egress: [internal/network/plainhttp]
-internal/base/externalqueue: []
+internal/formats/externalqueue: []
 internal/base/fastjson: [internal/base/jsoncursor]
 internal/base/jsoncursor: []
 internal/controller/guard: [test/util/require]
@@ -372,19 +372,19 @@ internal/controller/manager: [crds, fifo, handler, indexer, internal/api/default
 internal/controller/events: [reconcile/call, test/util/require]
 internal/controller/probes: [fifo, reflector]
 internal/controller/stagemetrics: [fifo, indexer, reconcile, reflector, wire, workqueue]
-internal/controller/metrics: [crds, fifo, handler, indexer, internal/base/cachespec, internal/controller/cloudevents, internal/controller/prune,
+internal/controller/metrics: [crds, fifo, handler, indexer, internal/formats/cachespec, internal/controller/cloudevents, internal/controller/prune,
   internal/controller/stagemetrics,
   internal/controller/runs, internal/controller/settings, internal/controller/shard, internal/controller/tracing, internal/controller/webhook,
-  internal/engine/features, internal/engine/pipelinerun, internal/engine/taskrun, internal/engine/waitingpod, internal/runwarning, reconcile, reflector,
+  internal/engine/features, internal/engine/pipelinerun, internal/engine/taskrun, internal/formats/waitingpod, internal/formats/runwarning, reconcile, reflector,
   test/util/golden, test/util/reconciletest, test/util/require, test/util/testserver, wire, workqueue]
 internal/base/kubeletvars: []
 internal/base/notes: []
-internal/base/pac: []
-internal/base/buildtools: [test/util/filetest, test/util/require]
-internal/base/cachespec: [internal/base/buildtools, test/util/require]
+internal/formats/pac: []
+internal/formats/buildtools: [test/util/filetest, test/util/require]
+internal/formats/cachespec: [internal/formats/buildtools, test/util/require]
 internal/base/collect: []
 internal/base/editdistance: []
-internal/base/velero: [crds]
+internal/formats/velero: [crds]
 internal/base/mounted: [test/util/require]
 internal/base/partial: []
 internal/base/utf8text: []
@@ -392,12 +392,12 @@ internal/network/registry: [internal/network/egress, internal/network/logins, in
 internal/remote/resolver: [crds, internal/api/fields, internal/base/yamlread, internal/engine/resolution, internal/network/egress, internal/network/registry,
   internal/remote/resolver/git, test/util/remotes]
 internal/remote/resolver/git: [internal/network/egress]
-internal/controller/runs: [crds, fifo, handler, indexer, internal/base/externalqueue, internal/base/pac, internal/engine/pipelinerun, internal/engine/placement,
+internal/controller/runs: [crds, fifo, handler, indexer, internal/formats/externalqueue, internal/formats/pac, internal/engine/pipelinerun, internal/engine/placement,
   test/util/require, wire, workqueue]
 internal/controller/adopt: [crds, fifo, handler, indexer, internal/controller/runs, internal/engine/placement, internal/engine/rejection, reconcile,
   reconcile/call, wire, workqueue]
 internal/controller/cloudevents: [crds, indexer, internal/api/conversion, reconcile/call, wire]
-internal/controller/prune: [crds, fifo, indexer, internal/base/editdistance, internal/base/pac, internal/base/yamlread, reconcile, reconcile/call,
+internal/controller/prune: [crds, fifo, indexer, internal/base/editdistance, internal/formats/pac, internal/base/yamlread, reconcile, reconcile/call,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver, wire]
 internal/controller/settings: [crds, internal/api/validation, internal/base/yamlread, internal/controller/config/option, internal/engine/pipelinerun,
   internal/engine/placement, internal/engine/taskrun, internal/network/plainhttp, internal/remote/trust, test/util/require, transform]
@@ -406,10 +406,10 @@ internal/controller/tracing: [crds, fifo, handler, indexer, internal/base/hook, 
 internal/remote/trust: [crds, internal/api/defaulting, internal/engine/resolution]
 internal/base/yamlread: [internal/base/editdistance, internal/base/utf8text, test/util/require]
 internal/engine/rerunplan: [crds, internal/api/defaulting, internal/api/graph, internal/api/reference, internal/base/collect, internal/base/mounted,
-  internal/base/pac, internal/base/secretmarks, internal/base/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
+  internal/formats/pac, internal/formats/secretmarks, internal/formats/velero, internal/engine/lostfiles, internal/engine/pipelinerun/runinfo, internal/engine/variables,
   test/util/require]
-internal/keptlog: [crds, internal/base/collect]
-internal/runwarning: [crds, internal/base/collect, test/util/require]
+internal/formats/keptlog: [crds, internal/base/collect]
+internal/formats/runwarning: [crds, internal/base/collect, test/util/require]
 
 # The course. The exercises' program stands alone.
 examples/learn/exercises: [test/util/require]
@@ -426,8 +426,8 @@ examples/wait: [crds, fifo, handler, indexer, reconcile, reflector, test/simulat
 hack/demo: []
 hack/pictures: [crds, fifo, indexer, internal/controller/inspect, reconcile, reflector, test/util/modelcluster, test/util/require, workqueue]
 hack/site: []
-test/cachetools: [internal/base/buildtools, internal/base/cachespec, internal/files/layers, test/util/require]
-test/e2e: [crds, internal/base/cachespec, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/runwarning, internal/stepusage,
+test/cachetools: [internal/formats/buildtools, internal/formats/cachespec, internal/files/layers, test/util/require]
+test/e2e: [crds, internal/formats/cachespec, internal/cli/describe, internal/cli/logs, internal/remote/trust, internal/formats/runwarning, internal/formats/stepusage,
   test/util/audit, test/util/benchmark, test/util/cgroup, test/util/fixture, test/util/remotes, test/util/require, test/util/testcluster, test/util/testimage, test/util/testterminal]
 test/e2efaults: [crds, test/faultproxy, test/util/testcluster]
 test/latency: [crds, test/util/audit, test/util/benchmark, test/util/cgroup, test/util/testcluster]

@@ -34,7 +34,7 @@ func trustMutations() []Mutation {
 		},
 		{
 			Name: "merge-is-pull-request", Description: "the push of a merge restores the cache of the merged pull request", CaughtBy: "I34",
-			Dir: "internal/origin", Plans: history(4),
+			Dir: "internal/formats/origin", Plans: history(4),
 			Old: `case number != "" && (!sameRef ||`, New: `case number != "" && (mutated("merge-is-pull-request") || !sameRef ||`,
 		},
 		{

@@ -15,8 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/base/buildtools"
-	"millrace/internal/buildcache"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/runarg"
@@ -24,6 +22,8 @@ import (
 	"millrace/internal/controller/config/option"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/buildtools"
 	"millrace/reconcile/call"
 )
 

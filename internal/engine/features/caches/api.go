@@ -16,14 +16,14 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/buildcache"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/origin"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile/call"
 )
 

@@ -16,15 +16,15 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/buildcache"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/transfer"
-	"millrace/internal/origin"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/origin"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler. count receives crds.StatusCaches of each run that completes.

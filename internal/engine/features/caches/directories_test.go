@@ -10,10 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/base/imageconfig"
-	"millrace/internal/buildcache"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/fixture"
 	"millrace/test/util/require"
 )

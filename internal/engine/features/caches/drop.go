@@ -9,11 +9,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
-	"millrace/internal/buildcache"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/transfer"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/layout"
 )
 
 // Only a pod that exists shows what admission has added to it, and whether its restore has enough memory. If a cache would make the task

@@ -10,10 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
-	"millrace/internal/buildcache"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/fixture"
 	"millrace/test/util/require"
 )

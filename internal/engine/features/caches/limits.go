@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
 )
 
 // limitCaches tells each cache about the limits that the kubelet and the kernel enforce by stopping the pod. The restore can

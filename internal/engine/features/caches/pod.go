@@ -14,14 +14,14 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/base/notes"
-	"millrace/internal/buildcache"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/taskrun/transfer"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/layout"
 )
 
 const (

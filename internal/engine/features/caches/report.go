@@ -12,13 +12,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/buildtools"
-	"millrace/internal/base/cachespec"
 	"millrace/internal/base/collect"
-	"millrace/internal/buildcache"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/transfer"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/buildtools"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/layout"
 )
 
 // usesOf returns the pod's caches. Adoption can change what they restore, but not the scope that they save to.

@@ -6,9 +6,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/base/cachespec"
-	"millrace/internal/buildcache"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/layout"
 )
 
 func TestRefusedRestoreNamesIstiosSidecar(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/internal/api/validation"
-	"millrace/internal/base/buildtools"
-	"millrace/internal/buildcache"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/buildcache"
+	"millrace/internal/formats/buildtools"
+	"millrace/internal/formats/layout"
 )
 
 // configureTools tells each step's entrypoint about the caches of known tools. The entrypoint sets their variables, because

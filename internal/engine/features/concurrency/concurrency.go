@@ -6,7 +6,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/externalqueue"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"
@@ -21,6 +20,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/externalqueue"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler. If groups is nil, runs join their groups but do not wait.

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/base/pac"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/pac"
 	"millrace/wire"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // A delivery is a run for a commit.

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 	"millrace/wire"
 )
 

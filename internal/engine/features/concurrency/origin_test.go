@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // markOrigin gives a run the metadata of Pipelines-as-Code for a pull request (P), a merge (M) or an incoming webhook (I),

@@ -13,9 +13,9 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/base/externalqueue"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/origin"
+	"millrace/internal/formats/externalqueue"
+	"millrace/internal/formats/origin"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )

@@ -14,7 +14,7 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile/call"
 )
 

@@ -14,11 +14,11 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/keptlog"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/keptlog"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runwarning"
 )
 
 // These constants limit the part of the log that is kept.

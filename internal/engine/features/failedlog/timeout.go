@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/keptlog"
+	"millrace/internal/formats/keptlog"
+	"millrace/internal/formats/layout"
 )
 
 const maxQuotedRunes = 200

@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile/call"
 )
 

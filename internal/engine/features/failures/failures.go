@@ -17,14 +17,14 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/rerunplan"
-	"millrace/internal/keptlog"
+	"millrace/internal/formats/keptlog"
+	"millrace/internal/formats/secretmarks"
 )
 
 // These constants keep the text small enough for a notification.

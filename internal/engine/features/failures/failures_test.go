@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun/planner"
 	taskplanner "millrace/internal/engine/taskrun/planner"
-	"millrace/internal/keptlog"
+	"millrace/internal/formats/keptlog"
 	"millrace/test/util/require"
 )
 

@@ -8,9 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/redirect"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/redirect"
 )
 
 // configureGit returns a function that gives a sidecar the settings for git that "millrace run" gives the steps, or nil if there are none.

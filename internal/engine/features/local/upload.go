@@ -10,7 +10,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/externalqueue"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/failure"
@@ -21,6 +20,7 @@ import (
 	taskplanner "millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/timing"
+	"millrace/internal/formats/externalqueue"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.

@@ -9,9 +9,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/secretmarks"
 	"millrace/test/util/fixture"
 	"millrace/test/util/require"
 )

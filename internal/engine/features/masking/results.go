@@ -10,13 +10,13 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/children"
 	pipelineplanner "millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/secretmarks"
 )
 
 // This file moves the marks of the secrets in results from run to run; see package secretmarks. A run's annotation has the marks for its

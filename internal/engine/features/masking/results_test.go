@@ -7,8 +7,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/graph"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/pipelinerun/children"
+	"millrace/internal/formats/secretmarks"
 	"millrace/test/util/require"
 )
 

@@ -7,10 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/logsecrets"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/secretmarks"
 )
 
 // maskSidecars runs each sidecar that has a secret under the entrypoint, if its command is known. A sidecar masks only its own secrets.

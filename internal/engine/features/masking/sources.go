@@ -11,8 +11,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/secretmarks"
 )
 
 // This file finds the ways in which a container gets secrets.

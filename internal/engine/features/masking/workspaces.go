@@ -12,7 +12,6 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/secretfiles"
 	"millrace/internal/engine/pipelinerun/children"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/failure"
@@ -21,6 +20,7 @@ import (
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/secretfiles"
 )
 
 // This file moves the locations of the secrets in workspaces from run to run; see package secretfiles. A run's annotation has those

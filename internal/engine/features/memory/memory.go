@@ -9,11 +9,11 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/retrymemory"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/retrymemory"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.

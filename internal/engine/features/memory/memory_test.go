@@ -13,7 +13,7 @@ import (
 	"millrace/internal/engine/features/reserve"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/taskspec"
-	"millrace/internal/retrymemory"
+	"millrace/internal/formats/retrymemory"
 	"millrace/test/util/fixture"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 )
 
 // These are the feature's notes: a prediction for a run that does not exist yet, and why an adoption failed.

@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/engine/childname"
+	"millrace/internal/formats/childname"
 	"millrace/wire"
 )
 

@@ -13,7 +13,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/internal/engine/timing"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/waitingpod"
 )
 
 // maxDeleteRetry is short, because a real pod may need the waiting pod's room.

@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/indexer"
 	"millrace/internal/engine/timing"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/waitingpod"
 	"millrace/reconcile"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/waitingpod"
 	"millrace/wire"
 	"millrace/workqueue"
 )

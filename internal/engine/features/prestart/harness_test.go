@@ -21,7 +21,7 @@ import (
 	"millrace/fifo"
 	"millrace/indexer"
 	"millrace/internal/engine/placement"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/waitingpod"
 	"millrace/reconcile"
 	"millrace/wire"
 	"millrace/workqueue"

@@ -20,9 +20,9 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
-	"millrace/internal/base/secretmarks"
 	"millrace/internal/engine/timing"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/secretmarks"
+	"millrace/internal/formats/waitingpod"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )

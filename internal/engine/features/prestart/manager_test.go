@@ -18,7 +18,7 @@ import (
 	"millrace/crds"
 	"millrace/fifo"
 	"millrace/indexer"
-	"millrace/internal/base/secretmarks"
+	"millrace/internal/formats/secretmarks"
 	"millrace/test/util/reconciletest"
 )
 

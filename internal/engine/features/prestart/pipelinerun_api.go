@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/planner"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A Syncer creates the pods of upcoming TaskRuns. It is a [Manager], except in tests of the PipelineRun reconciler.

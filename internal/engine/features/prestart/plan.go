@@ -8,7 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/timing"
-	"millrace/internal/engine/waitingpod"
+	"millrace/internal/formats/waitingpod"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/mounted"
 	taskpod "millrace/internal/engine/taskrun/pod"
-	"millrace/internal/objectstate"
+	"millrace/internal/formats/objectstate"
 )
 
 // Inputs identifies the API objects that admission and the kubelet read for a pod. It maps "KIND/NAME" to a version. A waiting

@@ -10,8 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
 )
 
 // sharedVolumes names the volumes whose files depend on earlier tasks. A waiting pod must not change them, or hold on to a directory

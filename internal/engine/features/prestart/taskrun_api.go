@@ -21,7 +21,7 @@ import (
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/variables"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile/call"
 )
 

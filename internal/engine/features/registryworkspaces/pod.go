@@ -10,10 +10,10 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/lostfiles"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/transfer"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/layout"
 )
 
 // addContainers adds the init container that pulls the files, and the container that pushes the changes.

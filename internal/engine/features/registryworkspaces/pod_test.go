@@ -9,10 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/fixture"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/taskrun/layout"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runwarning"
 )
 
 // A pullReport is the termination message of a successful pull.

@@ -9,9 +9,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/controls"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 )
 
 // podAfterPush returns a pod whose step and workspace push container have exited with the given codes.

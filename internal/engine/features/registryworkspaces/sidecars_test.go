@@ -11,9 +11,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/taskspec"
+	"millrace/internal/formats/layout"
 	"millrace/test/util/fixture"
 	"millrace/test/util/require"
 )

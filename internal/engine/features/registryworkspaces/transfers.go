@@ -12,9 +12,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/transfer"
+	"millrace/internal/formats/layout"
 )
 
 // unfinished describes a pull or push that is running or has failed.

@@ -17,7 +17,7 @@ import (
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A snapshot holds what a rerun copies from its source run. It is taken once, before the rerun

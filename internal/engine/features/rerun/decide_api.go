@@ -19,7 +19,7 @@ import (
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/objectstate"
+	"millrace/internal/formats/objectstate"
 )
 
 // A decision is what a run takes from its source, whether it is a rerun or has a reuse key.

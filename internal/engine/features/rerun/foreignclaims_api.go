@@ -16,8 +16,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/taskspec"
-	"millrace/internal/origin"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/runwarning"
 )
 
 // templateClaimName matches the name of every PVC that comes from a volumeClaimTemplate; see placement.ClaimName.

@@ -15,14 +15,14 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/base/pac"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/pac"
 )
 
 // keyInput names the digest of the reuse key and of where the run's commit comes from.

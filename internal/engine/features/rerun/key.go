@@ -13,15 +13,15 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/pac"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/rerunplan"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/origin"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/pac"
+	"millrace/internal/formats/runwarning"
 )
 
 // This file implements crds.AnnotationReuseKey. A retest differs from a rerun in four ways. It reuses only the tasks in

@@ -13,9 +13,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/pac"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/rerunplan"
+	"millrace/internal/formats/pac"
 	"millrace/reconcile/call"
 )
 

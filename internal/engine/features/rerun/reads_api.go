@@ -18,8 +18,8 @@ import (
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun"
 	taskplanner "millrace/internal/engine/taskrun/planner"
-	"millrace/internal/objectstate"
-	"millrace/internal/origin"
+	"millrace/internal/formats/objectstate"
+	"millrace/internal/formats/origin"
 )
 
 // This file records in crds.StatusReads what a child run reads. The status write that precedes its pod or its children stores the record.

@@ -17,8 +17,8 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/rerunplan"
-	"millrace/internal/origin"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/runwarning"
 	"millrace/reconcile/call"
 )
 

@@ -11,11 +11,11 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/rerunplan"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/origin"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/origin"
 )
 
 // This file records in crds.StatusWrites whether an attempt has changed the PVCs of its pipeline. The last step's entrypoint finds that out.

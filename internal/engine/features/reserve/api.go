@@ -7,7 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // warnIfIgnored warns only of the annotation. The cluster's default is meant for the runs that it suits.

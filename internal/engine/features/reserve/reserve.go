@@ -11,8 +11,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.

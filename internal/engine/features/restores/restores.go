@@ -6,13 +6,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/velero"
 	"millrace/internal/engine/pipelinerun"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/taskrun"
 	taskfailure "millrace/internal/engine/taskrun/failure"
 	taskplanner "millrace/internal/engine/taskrun/planner"
+	"millrace/internal/formats/velero"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.

@@ -12,11 +12,11 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/stepusage"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/stepusage"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.

@@ -15,12 +15,12 @@ import (
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/childname"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/childname"
 )
 
 // Options are the settings that validation depends on.

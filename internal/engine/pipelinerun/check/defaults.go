@@ -9,7 +9,7 @@ import (
 	"millrace/internal/engine/pipelinerun/matrix"
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/variables"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // IgnoredValues returns a warning for each default of an embedded task that lacks the Pipeline's value of the param to which it refers.

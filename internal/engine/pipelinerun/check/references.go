@@ -13,7 +13,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/variables"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // A stale reference names a param, key, index or workspace that the run does not have. It fails the run before any task starts only if

@@ -14,7 +14,6 @@ import (
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/graph"
 	"millrace/internal/base/notes"
-	"millrace/internal/base/pac"
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -24,7 +23,8 @@ import (
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/variables"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/pac"
 )
 
 // annotationOnError passes a pipeline task's onError to its child run, as in Tekton.

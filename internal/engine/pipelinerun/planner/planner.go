@@ -22,7 +22,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/pipelinerun/scope"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 )
 
 // An Observation is everything that one reconcile knows about a run.

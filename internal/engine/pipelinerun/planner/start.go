@@ -14,7 +14,6 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/controls"
-	"millrace/internal/engine/frozen"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/expand"
 	"millrace/internal/engine/pipelinerun/failure"
@@ -24,8 +23,9 @@ import (
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/timing"
-	"millrace/internal/origin"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/frozen"
+	"millrace/internal/formats/origin"
+	"millrace/internal/formats/runwarning"
 )
 
 // StartRun validates a run and stores its substituted pipeline before it creates any child. After a

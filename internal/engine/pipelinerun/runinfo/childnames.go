@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"millrace/crds"
-	"millrace/internal/engine/childname"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/pipelinerun/expand"
+	"millrace/internal/formats/childname"
 )
 
 // NumberedChildNames returns the names of a task's child runs, by combination. They are deterministic, so the API server

@@ -6,8 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/frozen"
 	"millrace/internal/engine/timing"
+	"millrace/internal/formats/frozen"
 )
 
 // Timeouts are the time limits of a run. Zero means no limit.

@@ -21,7 +21,7 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 )
 
 // A Builder computes a new status from the current status of Run. It does not modify Run.

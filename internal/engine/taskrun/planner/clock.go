@@ -7,10 +7,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/engine/frozen"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
+	"millrace/internal/formats/frozen"
+	"millrace/internal/formats/layout"
 )
 
 // Clock computes a run's start time, deadline and delays for a fixed current time.

@@ -10,12 +10,12 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/retrywait"
 )
 
 // failAttempt fails an attempt that cannot run. As in Tekton, this uses up one of spec.retries.

@@ -7,9 +7,9 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/taskspec"
+	"millrace/internal/formats/layout"
 )
 
 // inheritedMetadata returns the Task's labels and annotations, and the namespace's default annotations, that the run lacks, or nil.

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
 )
 
 // FuzzLabelsAndAnnotations checks that user metadata cannot change a pod's name, owner or identifying labels.

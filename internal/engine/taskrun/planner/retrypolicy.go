@@ -9,9 +9,9 @@ import (
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/resolution"
-	"millrace/internal/engine/retrywait"
 	"millrace/internal/engine/taskrun/status"
-	"millrace/internal/retrymemory"
+	"millrace/internal/formats/retrymemory"
+	"millrace/internal/formats/retrywait"
 )
 
 // A retryPolicy applies the retry annotations of an observed run.

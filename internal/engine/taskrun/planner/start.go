@@ -10,7 +10,6 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/frozen"
 	"millrace/internal/engine/placement"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/resolution"
@@ -19,7 +18,8 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/timing"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/frozen"
+	"millrace/internal/formats/runwarning"
 )
 
 // resolveAndStart validates the run's task and substitutes its variables.

@@ -6,9 +6,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
+	"millrace/internal/formats/layout"
 )
 
 // A State says where a run is in its life. Besides Run and PodLookup, its Observation has the fields that are named here.

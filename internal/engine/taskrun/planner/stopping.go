@@ -12,8 +12,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/controls"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 )
 
 // A timer says nothing about a pod, because the kubelet's report can be late by any amount. So when a timer expires, the planner

@@ -7,8 +7,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/layout"
 )
 
 // A pod can start, finish and be deleted while no controller watches it. So the status says that a pod is submitted before the pod

@@ -12,8 +12,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // maxArgumentBytes limits one command-line argument. It is below Linux's 128 KiB limit

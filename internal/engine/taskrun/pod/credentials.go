@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/base/mounted"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // A Credential describes a Secret that steps mount. It holds no secret data, so it is safe to log.

@@ -14,7 +14,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // An ImageLookup is the result of looking up one image.

@@ -10,8 +10,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/legacy"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/layout"
 )
 
 // A mergedStep is a step whose container includes the stepTemplate and the workspace mounts.

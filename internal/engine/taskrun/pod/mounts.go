@@ -10,8 +10,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/layout"
 )
 
 // stepMounts returns two lists of mounts. own holds the step's volumeMounts and the workspaces named in step.workspaces. base holds the

@@ -18,10 +18,10 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // Config holds the fields of taskrun.Config that affect pods, with the defaults applied.

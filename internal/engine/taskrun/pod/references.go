@@ -11,8 +11,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), where MARKER comes from newMarker.

@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // needsResultsSidecar reports whether the pod needs a sidecar that logs results or artifacts.

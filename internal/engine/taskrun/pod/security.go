@@ -7,7 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // NonRootUser is the UID that the entrypoint image runs as.

@@ -13,7 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // sidecarContainers returns the sidecar containers. Regular ones start together and are never restarted.

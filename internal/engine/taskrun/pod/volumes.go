@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // Each step has up to three volumes that no other container can write. The "run" volume holds the

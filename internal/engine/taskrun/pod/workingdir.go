@@ -10,7 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // absoluteWorkingDir resolves a relative workingDir against /workspace.

@@ -11,8 +11,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/workspace"
+	"millrace/internal/formats/layout"
 )
 
 // SidecarControl returns a mount of each sidecar that can write to a registry workspace, and of the container that pushes the workspace.

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/base/logcipher"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/logcipher"
 )
 
 // A step prints its termination message to its log if only the working directory initializers

@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/base/logcipher"
+	"millrace/internal/formats/logcipher"
 )
 
 // An oversized termination message is read from the log only when the pod completes, so it must update the stored step state.

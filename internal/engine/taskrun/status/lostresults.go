@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 const largeResultAdvice = "write large data to a workspace, or set the feature flag results-from to sidecar-logs"

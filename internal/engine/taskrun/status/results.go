@@ -13,7 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // parsedTaskResults holds a task's valid results, and descriptions of its invalid ones.

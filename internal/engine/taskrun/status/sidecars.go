@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // sidecarStatuses returns the statuses of the task's sidecars, in the order of the pod's spec.

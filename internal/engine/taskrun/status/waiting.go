@@ -11,7 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
+	"millrace/internal/formats/layout"
 )
 
 // GracePeriods limit how long a container may fail to start before its run fails.

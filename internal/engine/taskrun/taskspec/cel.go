@@ -7,8 +7,8 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/expression"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // maxCELExpressions limits the number of CEL expressions in a task, to bound evaluation time.

@@ -3,7 +3,7 @@ package taskspec
 import (
 	"millrace/crds"
 	"millrace/internal/engine/variables"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/runwarning"
 )
 
 // paramValues returns a run's param values, with defaults applied. A cycle of references among the

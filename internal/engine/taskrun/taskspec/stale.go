@@ -9,9 +9,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
-	"millrace/internal/runwarning"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runwarning"
 )
 
 // StaleReferences returns a warning for each reference to a missing param, key or element that Resolve accepts in a step's

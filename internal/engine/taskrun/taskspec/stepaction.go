@@ -14,8 +14,8 @@ import (
 	"millrace/internal/api/reference"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // An ActionLookup is the result of looking up a StepAction.

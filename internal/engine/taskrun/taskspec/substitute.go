@@ -13,9 +13,9 @@ import (
 	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/taskrun/failure"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // substituteTask returns the run's task with variables replaced and StepActions inlined.

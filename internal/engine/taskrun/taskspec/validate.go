@@ -10,9 +10,9 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/validation"
-	"millrace/internal/engine/childname"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/childname"
 )
 
 const maxReportedErrors = 5

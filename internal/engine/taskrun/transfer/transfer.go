@@ -10,9 +10,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/layout"
 	"millrace/internal/network/plainhttp"
 )
 

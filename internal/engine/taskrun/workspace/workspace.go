@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/layout"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/layout"
 )
 
 // Config holds the settings for binding workspaces.

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"millrace/internal/base/buildtools"
+	"millrace/internal/formats/buildtools"
 )
 
 // A Cache is one NAME=DIRECTORY in the annotation millrace.dev/cache, or one directory of a tool that the annotation names.

@@ -24,7 +24,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 )
 
 const (

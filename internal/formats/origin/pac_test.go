@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 	"millrace/test/util/require"
 )
 

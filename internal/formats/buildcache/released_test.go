@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 	"millrace/test/util/require"
 )
 

@@ -3,7 +3,7 @@ package buildcache
 import (
 	"strings"
 
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 )
 
 // The kinds of Scope. A run of the kind Unknown saves nothing.

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
-	"millrace/internal/base/pac"
+	"millrace/internal/formats/pac"
 )
 
 // fromPAC returns the origin of a run that Pipelines-as-Code created.

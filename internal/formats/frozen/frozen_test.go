@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"millrace/internal/engine/frozen"
+	"millrace/internal/formats/frozen"
 )
 
 func TestStartedRunKeepsRecordedTimeout(t *testing.T) {

@@ -3,7 +3,7 @@ package buildcache
 import (
 	"testing"
 
-	"millrace/internal/origin"
+	"millrace/internal/formats/origin"
 	"millrace/test/util/require"
 )
 

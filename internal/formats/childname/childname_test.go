@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"millrace/internal/engine/childname"
+	"millrace/internal/formats/childname"
 )
 
 // A shortened name contains the MD5 hash of the parent name. If the suffix is also too long, the hash covers

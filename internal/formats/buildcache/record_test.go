@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"millrace/crds"
-	"millrace/internal/base/cachespec"
+	"millrace/internal/formats/cachespec"
 	"millrace/test/util/require"
 )
 

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/childname"
+	"millrace/internal/formats/childname"
 )
 
 // LabelManagedBy is a label that tkn, dashboards and Tekton's tests depend on.
