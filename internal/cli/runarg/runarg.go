@@ -16,11 +16,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/internal/cli/cluster"
+	"millrace/internal/cli/cmd/run/settings"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/complete"
 	"millrace/internal/cli/project"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/cli/settings"
 )
 
 // Help ends the help text of each command that takes a run.

@@ -246,10 +246,10 @@ internal/cli: [crds, fifo, handler, indexer, internal/formats/secretmarks, inter
   internal/cli/command, internal/cli/describe, internal/cli/git, internal/cli/preflight, internal/cli/project, internal/cli/runarg, internal/cli/runspec,
   internal/controller/config, internal/controller/inspect, internal/controller/manager, internal/controller/runs, internal/formats/origin, reconcile, reflector,
   test/simulation/apiserver, test/util/filetest, test/util/golden, test/util/require, test/util/testserver, test/util/testterminal, wire, workqueue]
-internal/cli/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/plan, internal/cli/runspec]
+internal/cli/cmd/run/check: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/lint, internal/cli/cmd/run/plan, internal/cli/runspec]
 internal/cli/cluster: [crds, internal/base/collect, internal/formats/pac, internal/cli/command, internal/cli/runspec, internal/cli/terminal,
   internal/controller/config/option, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
-internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/debugshell, internal/cli/logs, internal/cli/runarg]
+internal/cli/cmd/attach: [crds, internal/cli/command, internal/cli/cmd/run/debugshell, internal/cli/logs, internal/cli/runarg]
 internal/cli/cmd/caches: [crds, internal/formats/buildtools, internal/formats/buildcache, internal/cli/cluster, internal/cli/command, internal/cli/runarg,
   internal/cli/terminal, internal/controller/config/option, internal/engine/resolution, internal/engine/runclient, reconcile/call]
 internal/cli/cmd/cancel: [crds, internal/cli/command, internal/cli/runarg, internal/cli/terminal]
@@ -258,7 +258,7 @@ internal/cli/cmd/config: [internal/base/collect, internal/cli/cluster, internal/
 internal/cli/cmd/deleteruns: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/runarg, internal/cli/runlist,
   internal/cli/sleep]
 internal/cli/cmd/describe: [internal/cli/command, internal/cli/describe, internal/cli/runarg, internal/controller/config/option]
-internal/cli/cmd/download: [internal/cli/command, internal/cli/download, internal/cli/helperpod, internal/cli/runarg]
+internal/cli/cmd/download: [internal/cli/command, internal/cli/cmd/run/download, internal/cli/cmd/run/helperpod, internal/cli/runarg]
 internal/cli/cmd/initrepo: [internal/base/collect, internal/base/utf8text, internal/base/yamlread, internal/cli/command, internal/cli/git, internal/cli/lint,
   internal/cli/worktree, test/util/filetest, test/util/require]
 internal/cli/cmd/lint: [internal/cli/command, internal/cli/lint, internal/controller/config, internal/controller/config/option, internal/controller/manager,
@@ -272,49 +272,49 @@ internal/cli/cmd/prune: [internal/cli/cluster, internal/cli/command, internal/cl
 internal/cli/cmd/rerun: [crds, internal/cli/command, internal/cli/describe, internal/cli/logs, internal/cli/project, internal/cli/rerun, internal/cli/runarg]
 internal/cli/cmd/resources: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/project,
   internal/cli/runarg, internal/cli/runspec, internal/cli/terminal, internal/cli/usage, internal/controller/config/option, reconcile/call]
-internal/cli/cmd/run: [crds, internal/base/collect, internal/cli/check, internal/cli/cluster, internal/cli/command, internal/cli/definitions,
-  internal/cli/describe, internal/cli/download, internal/cli/execute, internal/cli/lastrun, internal/cli/lint, internal/cli/live, internal/cli/logs,
-  internal/cli/plan, internal/cli/project, internal/cli/runspec, internal/cli/secrets, internal/cli/settings, internal/cli/terminal, internal/cli/worktree,
+internal/cli/cmd/run: [crds, internal/base/collect, internal/cli/cmd/run/check, internal/cli/cluster, internal/cli/command, internal/cli/cmd/run/definitions,
+  internal/cli/describe, internal/cli/cmd/run/download, internal/cli/cmd/run/execute, internal/cli/cmd/run/lastrun, internal/cli/lint, internal/cli/cmd/run/live, internal/cli/logs,
+  internal/cli/cmd/run/plan, internal/cli/project, internal/cli/runspec, internal/cli/cmd/run/secrets, internal/cli/cmd/run/settings, internal/cli/terminal, internal/cli/worktree,
   test/util/filetest, test/util/require]
 internal/cli/cmd/version: [internal/cli/command, internal/controller/config, internal/controller/config/option]
 internal/cli/cmd/why: [internal/cli/command, internal/cli/complete, internal/cli/runarg, internal/cli/why, internal/controller/config/option,
   internal/controller/leader]
 internal/cli/command: [internal/base/yamlread, internal/cli/lint, internal/cli/terminal, test/util/require]
 internal/cli/complete: [crds, internal/cli/cluster, test/simulation/apiserver, test/util/testserver]
-internal/cli/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
-internal/cli/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/formats/redirect,
+internal/cli/cmd/run/debugshell: [crds, internal/cli/cluster, internal/cli/command, internal/cli/logs, test/simulation/apiserver, test/util/testserver]
+internal/cli/cmd/run/definitions: [crds, internal/api/expression, internal/api/reference, internal/api/validation, internal/base/collect, internal/formats/redirect,
   internal/base/yamlread, internal/cli/git, internal/cli/lint, internal/cli/runspec]
 internal/cli/describe: [crds, internal/api/graph, internal/api/reference, internal/formats/cachespec, internal/base/collect, internal/formats/externalqueue,
   internal/formats/pac, internal/formats/secretfiles, internal/formats/secretmarks, internal/cli/cluster, internal/cli/command, internal/cli/identity, internal/cli/logs,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/usage, internal/engine/logsecrets, internal/engine/rerunplan,
   internal/formats/retrywait, internal/formats/layout, internal/formats/keptlog, internal/formats/origin, internal/formats/retrymemory, internal/formats/runwarning, internal/formats/stepusage,
   test/simulation/apiserver, test/util/golden, test/util/require, test/util/testserver]
-internal/cli/download: [crds, internal/cli/cluster, internal/cli/helperpod, internal/cli/plan, internal/cli/runspec, internal/cli/terminal,
+internal/cli/cmd/run/download: [crds, internal/cli/cluster, internal/cli/cmd/run/helperpod, internal/cli/cmd/run/plan, internal/cli/runspec, internal/cli/terminal,
   internal/cli/worktree, internal/engine/placement, internal/engine/variables, internal/files/uploads, reconcile/call, test/util/filetest, test/util/require]
-internal/cli/execute: [crds, internal/engine/variables,
+internal/cli/cmd/run/execute: [crds, internal/engine/variables,
   internal/api/defaulting, internal/base/collect, internal/formats/externalqueue, internal/formats/redirect, internal/cli/cluster,
-  internal/cli/command, internal/cli/debugshell, internal/cli/definitions, internal/cli/describe, internal/cli/download, internal/cli/git,
-  internal/cli/helperpod, internal/cli/lint, internal/cli/live, internal/cli/logs, internal/cli/plan, internal/cli/project, internal/cli/runspec,
-  internal/cli/secrets, internal/cli/upload, internal/cli/worktree, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest,
+  internal/cli/command, internal/cli/cmd/run/debugshell, internal/cli/cmd/run/definitions, internal/cli/describe, internal/cli/cmd/run/download, internal/cli/git,
+  internal/cli/cmd/run/helperpod, internal/cli/lint, internal/cli/cmd/run/live, internal/cli/logs, internal/cli/cmd/run/plan, internal/cli/project, internal/cli/runspec,
+  internal/cli/cmd/run/secrets, internal/cli/cmd/run/upload, internal/cli/worktree, internal/files/uploads, reconcile/call, test/simulation/apiserver, test/util/filetest,
   test/util/require, test/util/testserver]
 internal/cli/git: [internal/cli/identity, test/util/filetest, test/util/require]
 internal/cli/gitdir: [internal/formats/redirect, internal/cli/git, internal/files/uploads, test/util/require]
-internal/cli/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
+internal/cli/cmd/run/helperpod: [crds, internal/api/defaulting, internal/cli/cluster, internal/cli/command, internal/cli/logs, internal/cli/runspec,
   internal/engine/timing, internal/engine/variables, internal/formats/runwarning, reconcile/call, test/simulation/apiserver, test/util/require, test/util/testserver]
 internal/cli/identity: [crds, internal/base/collect, internal/formats/pac, test/util/require]
-internal/cli/lastrun: [crds, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/describe, internal/cli/lint,
+internal/cli/cmd/run/lastrun: [crds, internal/cli/cluster, internal/cli/command, internal/cli/cmd/run/definitions, internal/cli/describe, internal/cli/lint,
   internal/cli/runspec, internal/cli/worktree]
 internal/cli/lint: [crds, internal/api/conversion, internal/api/defaulting, internal/api/fields, internal/api/graph, internal/api/reference,
   internal/api/validation, internal/formats/cachespec, internal/base/collect, internal/base/editdistance, internal/formats/pac, internal/base/utf8text,
   internal/base/yamlread, internal/cli/runspec, internal/cli/worktree, internal/controller/webhook, internal/engine/variables, internal/remote/resolver,
   test/util/cputime, test/util/require]
-internal/cli/live: [internal/base/collect, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
+internal/cli/cmd/run/live: [internal/base/collect, internal/cli/describe, internal/cli/logs, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree]
 internal/cli/logs: [crds, internal/api/graph, internal/base/collect, internal/formats/secretmarks, internal/cli/cluster, internal/cli/command,
   internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/formats/retrywait, reconcile/call, test/simulation/apiserver, test/util/require,
   test/util/testserver]
-internal/cli/plan: [crds, internal/files/uploads,
+internal/cli/cmd/run/plan: [crds, internal/files/uploads,
   internal/api/defaulting, internal/api/graph, internal/api/reference, internal/api/validation, internal/base/collect,
-  internal/formats/redirect, internal/cli/command, internal/cli/definitions, internal/cli/git, internal/cli/gitdir, internal/cli/lint, internal/cli/runspec,
+  internal/formats/redirect, internal/cli/command, internal/cli/cmd/run/definitions, internal/cli/git, internal/cli/gitdir, internal/cli/lint, internal/cli/runspec,
   internal/cli/worktree, internal/engine/pipelinerun/matrix, internal/engine/placement, internal/engine/resolution, internal/engine/variables,
   internal/files/uploads, internal/formats/origin, test/util/filetest, test/util/require]
 internal/cli/preflight: [crds, internal/api/defaulting,
@@ -328,18 +328,18 @@ internal/cli/rerun: [crds, internal/api/defaulting, internal/api/validation, int
   internal/engine/pipelinerun/runinfo, internal/engine/placement, internal/engine/rerunplan, internal/engine/resolution, internal/engine/variables,
   internal/formats/objectstate, internal/formats/origin, reconcile/call, test/util/reconciletest, test/util/require, test/util/testserver]
 internal/cli/runarg: [crds, internal/cli/cluster, internal/cli/command, internal/cli/complete, internal/cli/identity, internal/cli/project,
-  internal/cli/runspec, internal/cli/settings, internal/cli/terminal, internal/controller/config/option]
+  internal/cli/runspec, internal/cli/cmd/run/settings, internal/cli/terminal, internal/controller/config/option]
 internal/cli/runlist: [crds, internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/describe, internal/cli/runspec,
   internal/cli/terminal, test/util/require]
 internal/cli/runspec: [crds, internal/api/graph, internal/api/reference, internal/base/collect, internal/formats/pac, internal/formats/secretmarks,
   internal/engine/rerunplan, test/util/require]
-internal/cli/secrets: [crds, internal/cli/cluster, internal/cli/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
-internal/cli/settings: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/definitions, internal/cli/plan, internal/cli/project,
+internal/cli/cmd/run/secrets: [crds, internal/cli/cluster, internal/cli/cmd/run/plan, internal/cli/runspec, internal/cli/worktree, test/util/require]
+internal/cli/cmd/run/settings: [internal/base/collect, internal/cli/cluster, internal/cli/command, internal/cli/cmd/run/definitions, internal/cli/cmd/run/plan, internal/cli/project,
   internal/cli/terminal, internal/controller/config/option, test/util/require]
 internal/cli/sleep: []
 internal/cli/terminal: [internal/base/collect]
-internal/cli/upload: [crds, internal/base/collect, internal/formats/redirect, internal/cli/cluster, internal/cli/command, internal/cli/helperpod,
-  internal/cli/identity, internal/cli/plan, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/uploads,
+internal/cli/cmd/run/upload: [crds, internal/base/collect, internal/formats/redirect, internal/cli/cluster, internal/cli/command, internal/cli/cmd/run/helperpod,
+  internal/cli/identity, internal/cli/cmd/run/plan, internal/cli/runspec, internal/cli/sleep, internal/cli/terminal, internal/cli/worktree, internal/files/uploads,
   reconcile/call, test/util/require]
 internal/cli/usage: [crds, internal/base/collect, internal/base/yamlread, internal/cli/command, internal/cli/terminal, internal/formats/stepusage, test/util/require]
 internal/cli/why: [internal/cli/command, internal/cli/terminal, internal/controller/guard, internal/controller/inspect, internal/controller/shard,

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"millrace/crds"
+	"millrace/internal/cli/cmd/run/debugshell"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/debugshell"
 	"millrace/internal/cli/logs"
 	"millrace/internal/cli/runarg"
 )

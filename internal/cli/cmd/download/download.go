@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"millrace/internal/cli/cmd/run/download"
+	"millrace/internal/cli/cmd/run/helperpod"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/download"
-	"millrace/internal/cli/helperpod"
 	"millrace/internal/cli/runarg"
 )
 

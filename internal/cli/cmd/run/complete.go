@@ -10,11 +10,11 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/cli/cmd/run/definitions"
+	"millrace/internal/cli/cmd/run/settings"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
-	"millrace/internal/cli/settings"
 )
 
 // registerCompletions makes the shell complete the names of tasks and params from the local files.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 
-	"millrace/internal/cli/lastrun"
-	"millrace/internal/cli/plan"
+	"millrace/internal/cli/cmd/run/lastrun"
+	"millrace/internal/cli/cmd/run/plan"
 )
 
 // addFailedTasks implements --failed. It reads the earlier runs only once, so that --watch repeats the same tasks after they have passed.

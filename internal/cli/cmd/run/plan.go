@@ -14,14 +14,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/internal/base/collect"
-	"millrace/internal/cli/check"
+	"millrace/internal/cli/cmd/run/check"
+	"millrace/internal/cli/cmd/run/definitions"
+	"millrace/internal/cli/cmd/run/download"
+	"millrace/internal/cli/cmd/run/plan"
+	"millrace/internal/cli/cmd/run/secrets"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/definitions"
-	"millrace/internal/cli/download"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/logs"
-	"millrace/internal/cli/plan"
-	"millrace/internal/cli/secrets"
 	"millrace/internal/cli/worktree"
 )
 

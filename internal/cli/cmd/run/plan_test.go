@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"millrace/internal/cli/cmd/run/settings"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/settings"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )

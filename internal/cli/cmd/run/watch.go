@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"millrace/internal/base/collect"
+	"millrace/internal/cli/cmd/run/execute"
 	"millrace/internal/cli/command"
-	"millrace/internal/cli/execute"
 	"millrace/internal/cli/project"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/worktree"
