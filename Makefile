@@ -47,7 +47,7 @@ CONCURRENT := informer|reflector|fifo|indexer|handler|workqueue|reconcile|exampl
 # make unit WHAT=fips runs these packages. FIPS mode cannot seed a second random generator in a synctest bubble,
 # so it uses one thread and skips the test with many concurrent TLS handshakes.
 CRYPTOGRAPHIC := ./entrypoint/transfer ./internal/engine/placement ./internal/engine/taskrun ./internal/engine/taskrun/pod \
-	$(addprefix ./internal/,controller/webhook/... engine/childname controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
+	$(addprefix ./internal/,controller/webhook/... formats/childname controller/cloudevents controller/manager controller/tracing files/... network/... remote/...)
 # make unit and .ci/run skip these tests. make unit WHAT=full runs all but the first, which is make sim WHAT=mutations.
 SLOWEST := EachMutationIsCaught|BeforeItExpires|RecordedTraffic|OnlyUsedPermissions|ShardedSimulationIs|OneLargeMatrixAfterAnother
 SLOWEST := $(SLOWEST)|ChecksNameEachMistake|ChaptersPassWithLater|AcceptADifferentProgram|GenerateIsDeterministic|ImageDigestIsReproducible

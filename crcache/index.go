@@ -70,7 +70,7 @@ func (i *informer) indexValues(name string, values toolscache.IndexFunc, o *obje
 // indexedLocked returns the objects under one value of an existing index.
 func (i *informer) indexedLocked(name, value string) []object {
 	pinned, _ := i.pinned.ByIndex(name, value) // only an unknown index is an error
-	return slices.Collect(concat(slices.Values(i.indexes[name].Glances(value)), pinned))
+	return slices.Collect(concat(slices.Values(i.indexes[name].ListMetadata(value)), pinned))
 }
 
 // fieldIndex returns the index for IndexField. Its name and values are those of the stock cache, because controllers

@@ -13,14 +13,14 @@ import (
 // An object is one version of an API object, or is empty. It has bytes in at most one of stored and bytes.
 // A pinned object has none, because no bytes decode to its value.
 type object struct {
-	stored indexer.Glance // in a snapshot of the store
-	bytes  *wire.Object   // on its way to the store
+	stored indexer.Metadata // in a snapshot of the store
+	bytes  *wire.Object     // on its way to the store
 	// value is nil if the bytes have not been decoded. It shares no memory with another version of the object.
 	value client.Object
 }
 
 func (o object) exists() bool   { return o != object{} }
-func (o object) isStored() bool { return o.stored != indexer.Glance{} }
+func (o object) isStored() bool { return o.stored != indexer.Metadata{} }
 func (o object) isPinned() bool { return o.value != nil && o.bytes == nil && !o.isStored() }
 
 func (o object) key() types.NamespacedName {

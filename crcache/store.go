@@ -23,7 +23,7 @@ func pinnedObject(item any) object {
 
 // lookup returns the cached object, which is empty if there is none. The caller holds i.mu, or is the key's source.
 func (i *informer) lookup(key types.NamespacedName) object {
-	if g, ok := i.store.Glance(key); ok {
+	if g, ok := i.store.Metadata(key); ok {
 		return object{stored: g}
 	}
 	item, _ := i.pinned.Get(key.String())
@@ -33,13 +33,13 @@ func (i *informer) lookup(key types.NamespacedName) object {
 // snapshot returns the objects in a namespace, or all if it is empty. The caller holds i.mu, or is the objects' source.
 func (i *informer) snapshot(namespace string) iter.Seq[object] {
 	if namespace == "" {
-		return concat(i.store.Glances(""), i.pinned.List())
+		return concat(i.store.ListMetadata(""), i.pinned.List())
 	}
 	pinned, _ := i.pinned.ByIndex(toolscache.NamespaceIndex, namespace) // only an unknown index is an error
-	return concat(i.store.Glances(namespace), pinned)
+	return concat(i.store.ListMetadata(namespace), pinned)
 }
 
-func concat(stored iter.Seq[indexer.Glance], pinned []any) iter.Seq[object] {
+func concat(stored iter.Seq[indexer.Metadata], pinned []any) iter.Seq[object] {
 	return func(yield func(object) bool) {
 		for g := range stored {
 			if !yield(object{stored: g}) {

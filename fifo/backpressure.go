@@ -2,7 +2,7 @@ package fifo
 
 import "context"
 
-// Room applies backpressure to the initial list. It blocks while at least Config.Crowd entries of
+// Room applies backpressure to the initial list. It blocks while at least Config.MaxInitialBacklog entries of
 // that list are queued. It returns early if ctx is done or the FIFO is closed. The producer calls
 // it before each Item.
 //
@@ -22,5 +22,5 @@ func (f *FIFO) Room(ctx context.Context) {
 func (f *FIFO) initialListFillsQueue() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.initialListPending && f.notYetListed != nil && !f.closed && len(f.entriesByKey) >= f.cfg.Crowd
+	return f.initialListPending && f.notYetListed != nil && !f.closed && len(f.entriesByKey) >= f.cfg.MaxInitialBacklog
 }

@@ -35,7 +35,7 @@ func (s *lockedStore) take(e fifo.Entry) error {
 func TestFullQueueBlocksProducerOnlyDuringInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &lockedStore{store: store{}}
-		q := fifo.New(s, fifo.Config{Crowd: 10})
+		q := fifo.New(s, fifo.Config{MaxInitialBacklog: 10})
 		give := func(n int, take func(i int)) (given *int, over chan struct{}) {
 			given, over = new(int), make(chan struct{})
 			go func() {
@@ -93,7 +93,7 @@ func TestBlockedProducerResumesOnCancelOrClose(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				defer stop()
-				q := fifo.New(store{}, fifo.Config{Crowd: 1})
+				q := fifo.New(store{}, fifo.Config{MaxInitialBacklog: 1})
 				q.Begin()
 				_ = q.Item(obj(t, "pod", "u", "1"))
 				over := make(chan struct{})

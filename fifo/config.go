@@ -10,9 +10,9 @@ type Config struct {
 	// too.
 	Transform func(*wire.Object) (*wire.Object, error)
 
-	// Crowd is the queue length at which Room blocks during the initial list. The default, 512,
+	// MaxInitialBacklog is the queue length at which Room blocks during the initial list. The default, 512,
 	// takes a few megabytes and keeps the consumer busy between network reads.
-	Crowd int
+	MaxInitialBacklog int
 
 	Trace Trace
 }

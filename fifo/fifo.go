@@ -77,8 +77,8 @@ type FIFO struct {
 
 // New returns an empty FIFO. It starts no goroutines.
 func New(known Known, cfg Config) *FIFO {
-	if cfg.Crowd <= 0 {
-		cfg.Crowd = 512
+	if cfg.MaxInitialBacklog <= 0 {
+		cfg.MaxInitialBacklog = 512
 	}
 	return &FIFO{
 		consumerCache:      known,

@@ -56,7 +56,7 @@
 //
 // The cache is not guaranteed to be current. It lags the server by milliseconds, or by
 // minutes during an outage. A list or a resync must decompress every object, so use
-// keys or a [Glance] if metadata is enough.
+// keys or a [Metadata] if metadata is enough.
 //
 // # Concurrency
 //

@@ -8,31 +8,31 @@ import (
 	"millrace/wire"
 )
 
-// Glance is a metadata-only view of one version of an object. It has the key, UID, resourceVersion
+// Metadata is a metadata-only view of one version of an object. It has the key, UID, resourceVersion
 // and facets (fields extracted when the object arrived). Using it does not decode or decompress the
 // object, and does not reset the object's idle time. Returned strings may share memory with the
 // object, so clone any that you keep.
-type Glance struct{ stored storedObject }
+type Metadata struct{ stored storedObject }
 
 // Key returns the object's namespace and name.
-func (g Glance) Key() types.NamespacedName { return g.stored.key() }
+func (m Metadata) Key() types.NamespacedName { return m.stored.key() }
 
 // UID returns the object's UID.
-func (g Glance) UID() types.UID {
-	uid, _ := g.stored.uidAndVersion()
+func (m Metadata) UID() types.UID {
+	uid, _ := m.stored.uidAndVersion()
 	return uid
 }
 
 // ResourceVersion returns the object's resourceVersion.
-func (g Glance) ResourceVersion() string {
-	_, version := g.stored.uidAndVersion()
+func (m Metadata) ResourceVersion() string {
+	_, version := m.stored.uidAndVersion()
 	return version
 }
 
 // Label returns the value of a label and whether it is set. Without PackConfig.KeepLabels, it has to decompress the object.
-func (g Glance) Label(key string) (string, bool) {
-	if g.stored.compressed != nil {
-		if value, set, known := g.stored.compressed.Label(key); known {
+func (m Metadata) Label(key string) (string, bool) {
+	if m.stored.compressed != nil {
+		if value, set, known := m.stored.compressed.Label(key); known {
 			return value, set
 		}
 	}
@@ -40,74 +40,74 @@ func (g Glance) Label(key string) (string, bool) {
 }
 
 // Size returns the bytes that the object uses in the cache, and whether it is compressed.
-func (g Glance) Size() (bytes int, packed bool) {
-	if g.stored.uncompressed != nil {
-		return g.stored.uncompressed.Size(), false
+func (m Metadata) Size() (bytes int, packed bool) {
+	if m.stored.uncompressed != nil {
+		return m.stored.uncompressed.Size(), false
 	}
-	return g.stored.compressed.Size(), true
+	return m.stored.compressed.Size(), true
 }
 
 // PlainSize returns the object's uncompressed size, even if it is stored compressed.
-func (g Glance) PlainSize() int {
-	if g.stored.uncompressed != nil {
-		return g.stored.uncompressed.Size()
+func (m Metadata) PlainSize() int {
+	if m.stored.uncompressed != nil {
+		return m.stored.uncompressed.Size()
 	}
-	return g.stored.compressed.PlainSize()
+	return m.stored.compressed.PlainSize()
 }
 
 // Facet returns the value of one extracted field. See wire.Object.Facet.
-func (g Glance) Facet(f wire.Facet) (value string, known bool) {
-	if g.stored.uncompressed != nil {
-		return g.stored.uncompressed.Facet(f)
+func (m Metadata) Facet(f wire.Facet) (value string, known bool) {
+	if m.stored.uncompressed != nil {
+		return m.stored.uncompressed.Facet(f)
 	}
-	return g.stored.compressed.Facet(f)
+	return m.stored.compressed.Facet(f)
 }
 
 // Facets reads several extracted fields into values. See wire.Object.Facets.
-func (g Glance) Facets(list []wire.Facet, values []string) (known bool) {
-	if g.stored.uncompressed != nil {
-		return g.stored.uncompressed.Facets(list, values)
+func (m Metadata) Facets(list []wire.Facet, values []string) (known bool) {
+	if m.stored.uncompressed != nil {
+		return m.stored.uncompressed.Facets(list, values)
 	}
-	return g.stored.compressed.Facets(list, values)
+	return m.stored.compressed.Facets(list, values)
 }
 
 // FacetValues returns all values of one extracted field. See wire.Object.FacetValues.
-func (g Glance) FacetValues(f wire.Facet) (values []string, known bool) {
-	if g.stored.uncompressed != nil {
-		return g.stored.uncompressed.FacetValues(f)
+func (m Metadata) FacetValues(f wire.Facet) (values []string, known bool) {
+	if m.stored.uncompressed != nil {
+		return m.stored.uncompressed.FacetValues(f)
 	}
-	return g.stored.compressed.FacetValues(f)
+	return m.stored.compressed.FacetValues(f)
 }
 
-// Glance returns the metadata of one object, and whether the object exists.
-func (x *Indexer) Glance(key types.NamespacedName) (Glance, bool) {
+// Metadata returns the metadata of one object, and whether the object exists.
+func (x *Indexer) Metadata(key types.NamespacedName) (Metadata, bool) {
 	ref, ok := x.lookup(key)
-	return Glance{ref.stored}, ok
+	return Metadata{ref.stored}, ok
 }
 
-// Glances iterates over a snapshot of the metadata of the objects in a namespace, in key order. An empty namespace
+// ListMetadata iterates over a snapshot of the metadata of the objects in a namespace, in key order. An empty namespace
 // selects all objects. The snapshot is taken at once, and does not copy the objects.
-func (x *Indexer) Glances(namespace string) iter.Seq[Glance] {
+func (x *Indexer) ListMetadata(namespace string) iter.Seq[Metadata] {
 	snap := x.snapshotNamespace(namespace)
-	return func(yield func(Glance) bool) {
+	return func(yield func(Metadata) bool) {
 		for ref := range snap.iterate {
-			if !yield(Glance{ref.stored}) {
+			if !yield(Metadata{ref.stored}) {
 				return
 			}
 		}
 	}
 }
 
-// Glances returns a snapshot of the metadata of the objects indexed under v, in key order.
-func (i *Index[V]) Glances(v V) []Glance {
+// ListMetadata returns a snapshot of the metadata of the objects indexed under v, in key order.
+func (i *Index[V]) ListMetadata(v V) []Metadata {
 	snap := i.snapshotBucket(v)
-	glances := make([]Glance, 0, snap.size())
+	list := make([]Metadata, 0, snap.size())
 	for ref := range snap.iterate {
-		glances = append(glances, Glance{ref.stored})
+		list = append(list, Metadata{ref.stored})
 	}
-	return glances
+	return list
 }
 
 // Peek returns the whole object, decompressing it if necessary. It does not count as a
 // read, so a periodic scan leaves compressed objects compressed in the store.
-func (g Glance) Peek() *wire.Object { return decompress(g.stored) }
+func (m Metadata) Peek() *wire.Object { return decompress(m.stored) }

@@ -35,7 +35,7 @@ func finished(t *testing.T, scanner *wire.Scanner, n int) (runs []*wire.Object) 
 	return runs
 }
 
-// The method Glance reads an object's metadata without decompressing the object. Its result must not depend on whether the object is compressed.
+// The method Metadata reads an object's metadata without decompressing the object. Its result must not depend on whether the object is compressed.
 func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 	succeeded := wire.NewFacet("status.conditions[type=Succeeded].status")
 	scanner := wire.NewScanner(succeeded)
@@ -44,7 +44,7 @@ func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 	put(runs, finished(t, scanner, 100)...)
 	packer := indexer.NewPacker(runs, indexer.PackConfig{After: time.Minute})
 	look := func() (states []string) {
-		for _, g := range byOwner.Glances("pipeline") {
+		for _, g := range byOwner.ListMetadata("pipeline") {
 			state, _ := g.Facet(succeeded)
 			states = append(states, g.Key().Name+"@"+g.ResourceVersion()+"/"+string(g.UID())+"="+state)
 		}
@@ -56,18 +56,18 @@ func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 		look()
 	}
 	if s := runs.Stats(); s.Packed.Objects != 100 {
-		t.Fatalf("glances kept objects from being packed: %+v", s)
+		t.Fatalf("list kept objects from being packed: %+v", s)
 	}
 	packed := look()
 	if len(plain) != 100 || plain[7] != "run-107@8/uid-7=True" {
-		t.Fatalf("glances see %v", plain)
+		t.Fatalf("list see %v", plain)
 	}
 	for i := range plain {
 		if packed[i] != plain[i] {
 			t.Errorf("%s became %s after compression", plain[i], packed[i])
 		}
 	}
-	one, ok := runs.Glance(types.NamespacedName{Namespace: "ci", Name: "run-107"})
+	one, ok := runs.Metadata(types.NamespacedName{Namespace: "ci", Name: "run-107"})
 	if state, known := one.Facet(succeeded); !ok || !known || state != "True" {
 		t.Errorf("run-107 is %q, %t, %t", state, known, ok)
 	}
@@ -75,7 +75,7 @@ func TestReadingMetadataDoesNotDecompress(t *testing.T) {
 		t.Errorf("run-107 takes %d bytes, packed: %t", size, isPacked)
 	}
 	if s := runs.Stats(); s.Unpacks != 0 {
-		t.Errorf("glances unpacked %d objects", s.Unpacks)
+		t.Errorf("list unpacked %d objects", s.Unpacks)
 	}
 }
 
@@ -90,7 +90,7 @@ func TestLabelsInASnapshotDoNotDependOnCompression(t *testing.T) {
 			t.Fatalf("got %+v, want 100 compressed objects", s)
 		}
 		put(x, pod(t, "p001", "200", "Running", "tier=front"))
-		snapshot := x.Glances(key("").Namespace)
+		snapshot := x.ListMetadata(key("").Namespace)
 		put(x, pod(t, "later", "201", "Running"))
 		var got []string
 		for g := range snapshot {
@@ -101,7 +101,7 @@ func TestLabelsInASnapshotDoNotDependOnCompression(t *testing.T) {
 		if len(got) != 100 || got[0] != "p000 web  false" || got[1] != "p001 web front true" {
 			t.Errorf("KeepLabels %v: got %q", keep, got)
 		}
-		for g := range x.Glances("other") {
+		for g := range x.ListMetadata("other") {
 			t.Errorf("the namespace other has %s", g.Key())
 		}
 	}

@@ -26,12 +26,12 @@ type PackConfig struct {
 	// object is not compressed. Live is called without any cache lock, so it may read any cache.
 	Live func(*wire.Object) bool
 
-	// Crowd is how many objects of the initial list Packer.Handle collects before it compresses
+	// InitialBatch is how many objects of the initial list Packer.Handle collects before it compresses
 	// any. The default is 1024 and the minimum is 64. Handle does not compress a shorter list. A
 	// higher value gives the first dictionary more samples.
-	Crowd int
+	InitialBatch int
 
-	// KeepLabels also stores the labels of a compressed object uncompressed, so that Glance.Label is fast.
+	// KeepLabels also stores the labels of a compressed object uncompressed, so that Metadata.Label is fast.
 	KeepLabels bool
 
 	// Quick uses the fast compressor for every object, instead of only for the initial list. That trades memory for CPU time.
@@ -98,10 +98,10 @@ func NewPacker(x *Indexer, cfg PackConfig) *Packer {
 	if cfg.Every <= 0 {
 		cfg.Every = min(time.Minute, cfg.After)
 	}
-	if cfg.Crowd <= 0 {
-		cfg.Crowd = 1024
+	if cfg.InitialBatch <= 0 {
+		cfg.InitialBatch = 1024
 	}
-	cfg.Crowd = max(cfg.Crowd, minDictionarySamples)
+	cfg.InitialBatch = max(cfg.InitialBatch, minDictionarySamples)
 	if cfg.Live == nil {
 		cfg.Live = func(*wire.Object) bool { return false }
 	}

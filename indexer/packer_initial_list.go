@@ -39,7 +39,7 @@ func (p *Packer) Handle(c Change) {
 // initialBatchSize returns how many keys Handle collects before it compresses their objects.
 func (p *Packer) initialBatchSize() int {
 	if p.dictionary == nil {
-		return p.cfg.Crowd
+		return p.cfg.InitialBatch
 	}
 	return storeBatchSize
 }

@@ -202,8 +202,8 @@ func TestLargeInitialListIsCompressedOnArrival(t *testing.T) {
 // Reads must return correct objects while Packer.Handle and Packer.Sweep compress them concurrently.
 func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 	x := indexer.New("things")
-	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1, Crowd: 64})
-	q := fifo.New(x, fifo.Config{Crowd: 8})
+	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1, InitialBatch: 64})
+	q := fifo.New(x, fifo.Config{InitialBatch: 8})
 	pods := makePods(t, 600)
 	ctx, stop := context.WithCancel(t.Context())
 	var all sync.WaitGroup
@@ -268,7 +268,7 @@ func TestCompressionStatsExcludeObjectsReadDuringCompression(t *testing.T) {
 		expectPacked(t, x, 1, 99)
 		before, after := 0, 0
 		for k := range x.Keys() {
-			g, _ := x.Glance(k)
+			g, _ := x.Metadata(k)
 			if size, packed := g.Size(); packed {
 				before, after = before+g.PlainSize(), after+size
 			}
@@ -284,7 +284,7 @@ func TestInitialListProceedsWhileCompressionStatsCallbackIsBlocked(t *testing.T)
 	pods := makePods(t, 100)
 	listed(x, pods...)
 	reported, goOn := make(chan struct{}), make(chan struct{})
-	packer := indexer.NewPacker(x, indexer.PackConfig{Crowd: 64, Trace: indexer.PackTrace{Swept: func(indexer.Sweep) { close(reported); <-goOn }}})
+	packer := indexer.NewPacker(x, indexer.PackConfig{InitialBatch: 64, Trace: indexer.PackTrace{Swept: func(indexer.Sweep) { close(reported); <-goOn }}})
 	swept, handled := make(chan error, 1), make(chan struct{})
 	go func() { swept <- packer.Sweep(t.Context()) }()
 	<-reported

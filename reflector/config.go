@@ -64,8 +64,8 @@ type Config struct {
 	HealthyAfter time.Duration
 	// Backoff sets the delays after failures.
 	Backoff Backoff
-	// Pulse, if set, ends the backoff as soon as another client of the same server succeeds.
-	Pulse *Pulse
+	// Recovery, if set, ends the backoff as soon as another client of the same server succeeds.
+	Recovery *RecoverySignal
 
 	// ResyncPeriod is the interval between calls to Sink.Resync. Zero disables resyncs.
 	ResyncPeriod time.Duration

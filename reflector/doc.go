@@ -43,7 +43,7 @@
 //  12. The quarantine is bounded. Refetches are limited to one per second, stop during
 //     an outage, and never overwrite a newer event.
 //  13. Shard support is probed before the first list. Without it, all objects arrive.
-//  14. With a [Pulse], the first success after an outage ends every reflector's backoff.
+//  14. With a [RecoverySignal], the first success after an outage ends every reflector's backoff.
 //  15. A wrong Kind or facet type ends Run before the first list commits, even if empty.
 //  16. A resource that cannot be watched is listed again after each backoff.
 //

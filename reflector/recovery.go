@@ -6,46 +6,46 @@ import (
 	"time"
 )
 
-// Pulse is a recovery signal shared by the clients of one API server. After an outage, the first
-// successful request ends the backoff of every reflector. The zero value is valid, and a Pulse is
+// RecoverySignal is shared by the clients of one API server. After an outage, the first
+// successful request ends the backoff of every reflector. The zero value is valid, and a RecoverySignal is
 // safe for concurrent use.
-type Pulse struct {
+type RecoverySignal struct {
 	mu        sync.Mutex
-	recovered chan struct{} // closed by the next Beat; nil if there are no waiters
+	recovered chan struct{} // closed by the next Notify; nil if there are no waiters
 }
 
-// Beat signals that a request succeeded. It is cheap, and does nothing on a nil Pulse.
-func (p *Pulse) Beat() {
-	if p == nil {
+// Notify signals that a request succeeded. It is cheap, and does nothing on a nil RecoverySignal.
+func (s *RecoverySignal) Notify() {
+	if s == nil {
 		return
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.recovered != nil {
-		close(p.recovered)
-		p.recovered = nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.recovered != nil {
+		close(s.recovered)
+		s.recovered = nil
 	}
 }
 
-func (p *Pulse) recoverySignal() <-chan struct{} {
-	if p == nil {
+func (s *RecoverySignal) wait() <-chan struct{} {
+	if s == nil {
 		return nil
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.recovered == nil {
-		p.recovered = make(chan struct{})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.recovered == nil {
+		s.recovered = make(chan struct{})
 	}
-	return p.recovered
+	return s.recovered
 }
 
-// sleep waits for the delay, or until the Pulse signals that the server has recovered.
+// sleep waits for the delay, or until the RecoverySignal signals that the server has recovered.
 func (r *Reflector) sleep(ctx context.Context, m loopState, delay time.Duration) requestResult {
 	timer := time.NewTimer(delay)
 	defer timer.Stop()
 	var recovered <-chan struct{}
 	if m.canInterruptBackoff(time.Now(), r.cfg.Backoff.Max) {
-		recovered = r.cfg.Pulse.recoverySignal()
+		recovered = r.cfg.Recovery.wait()
 	}
 	select {
 	case <-timer.C:
@@ -57,7 +57,7 @@ func (r *Reflector) sleep(ctx context.Context, m loopState, delay time.Duration)
 	}
 }
 
-// canInterruptBackoff reports whether Config.Pulse may end this backoff early. It may do so only
+// canInterruptBackoff reports whether Config.Recovery may end this backoff early. It may do so only
 // during an outage, and at most once per maxBackoff. Otherwise, if only this resource were failing,
 // successful requests for other resources would keep ending its backoff.
 func (m loopState) canInterruptBackoff(now time.Time, maxBackoff time.Duration) bool {

@@ -8,8 +8,8 @@ import (
 
 // Guarantee 14: after an outage, the first reflector to reach the API server signals the others, which retry without finishing their backoff.
 func TestBackoffEndsEarlyWhenAnotherReflectorReachesAPIServer(t *testing.T) {
-	pulse := &Pulse{}
-	runScenario(t, Config{Pulse: pulse}, []response{healthyMinute(reset), {open}}, func(s *scenario) {
+	signal := &RecoverySignal{}
+	runScenario(t, Config{Recovery: signal}, []response{healthyMinute(reset), {open}}, func(s *scenario) {
 		s.pass(30 * time.Second)
 		s.network.SetDown(true)
 		s.pass(60 * time.Second)
@@ -19,8 +19,8 @@ func TestBackoffEndsEarlyWhenAnotherReflectorReachesAPIServer(t *testing.T) {
 		`)
 		s.network.SetDown(false)
 		s.pass(3 * time.Second)
-		heard := pulse.recoverySignal()
-		pulse.Beat() // simulates another reflector reaching the server
+		heard := signal.wait()
+		signal.Notify() // simulates another reflector reaching the server
 		s.after(0, `1m42.8s WATCH rv=15`)
 		<-heard
 		s.wantLastError("")
@@ -29,10 +29,10 @@ func TestBackoffEndsEarlyWhenAnotherReflectorReachesAPIServer(t *testing.T) {
 
 func TestSuccessfulRequestNotifiesOtherReflectorsThatServerIsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pulse := &Pulse{}
+		signal := &RecoverySignal{}
 		s := serve(t, []response{broken, {fail(403, status(403, "Forbidden", "no", ""))}, synced("9", open)})
-		s.begin(Config{Pulse: pulse})
-		heard := pulse.recoverySignal()
+		s.begin(Config{Recovery: signal})
+		heard := signal.wait()
 		s.pass(time.Second)
 		select {
 		case <-heard:
@@ -48,8 +48,8 @@ func TestSuccessfulRequestNotifiesOtherReflectorsThatServerIsBack(t *testing.T) 
 // Guarantee 14: a reflector retries early when another reflector reaches the API server. That must not cause a hot loop if the
 // others keep succeeding while this one keeps failing.
 func TestFailingReflectorDoesNotHotLoopWhileOtherReflectorsSucceed(t *testing.T) {
-	pulse := &Pulse{}
-	runScenario(t, Config{Pulse: pulse}, []response{{hang}}, func(s *scenario) {
+	signal := &RecoverySignal{}
+	runScenario(t, Config{Recovery: signal}, []response{{hang}}, func(s *scenario) {
 		s.network.SetDown(true)
 		dials := func() int {
 			s.mu.Lock()
@@ -58,7 +58,7 @@ func TestFailingReflectorDoesNotHotLoopWhileOtherReflectorsSucceed(t *testing.T)
 		}
 		for range 3000 {
 			time.Sleep(100 * time.Millisecond)
-			pulse.Beat()
+			signal.Notify()
 		}
 		s.forget()
 		// Allow six attempts while the backoff grows, then one every 15 s, plus one early retry every 30 s.
@@ -77,10 +77,10 @@ func TestBackoffAfter4xxOrRetryAfterContinuesWhenOtherReflectorsSucceed(t *testi
 		"missing":     resourceNotFound,
 	} {
 		t.Run(name, func(t *testing.T) {
-			pulse := &Pulse{}
-			runScenario(t, Config{Pulse: pulse, Backoff: Backoff{Base: 5 * time.Second}}, []response{first, {open}}, func(s *scenario) {
+			signal := &RecoverySignal{}
+			runScenario(t, Config{Recovery: signal, Backoff: Backoff{Base: 5 * time.Second}}, []response{first, {open}}, func(s *scenario) {
 				s.pass(time.Second)
-				pulse.Beat()
+				signal.Notify()
 				s.pass(3999 * time.Millisecond)
 				s.wantRequests(1)
 				s.pass(time.Second)

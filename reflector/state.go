@@ -79,7 +79,7 @@ type backoffState struct {
 	resumeIn State
 	// inOutage means that the server was unavailable and sent no Retry-After.
 	inOutage bool
-	// interruptedAt is when Config.Pulse last ended a backoff early.
+	// interruptedAt is when Config.Recovery last ended a backoff early.
 	interruptedAt time.Time
 }
 
@@ -144,7 +144,7 @@ type requestResult struct {
 	pagesRead int
 	// deliveredItem means that a list passed an object to the sink before it failed.
 	deliveredItem bool
-	// backoffInterruptedAt is when Config.Pulse ended the backoff early, or zero.
+	// backoffInterruptedAt is when Config.Recovery ended the backoff early, or zero.
 	backoffInterruptedAt time.Time
 	// stream is the response that a completed streaming list leaves open.
 	stream *responseStream

@@ -61,7 +61,7 @@ func (r *Reflector) openStream(ctx context.Context, request *rest.Request, opts 
 		cancel(nil)
 		return nil, err
 	}
-	r.cfg.Pulse.Beat()
+	r.cfg.Recovery.Notify()
 	s.body, s.openedAt = body, time.Now()
 	return s, nil
 }

@@ -35,7 +35,7 @@ func startMillrace(t *testing.T, sc script, resync time.Duration) *side {
 	x := indexer.New(r.Resource)
 	label := indexer.AddIndex(x, "label", indexer.Label(r.label))
 	owner := indexer.AddIndex(x, "owner", indexer.OwnerUID)
-	f := fifo.New(x, fifo.Config{Crowd: 2, Transform: transform.Chain(s.refuseOnce, transform.Default())})
+	f := fifo.New(x, fifo.Config{MaxInitialBacklog: 2, Transform: transform.Chain(s.refuseOnce, transform.Default())})
 	cfg := reflector.Config{Format: wire.JSON, ResyncPeriod: resync, Rand: rand.NewPCG(1, 1)}
 	if r.typed {
 		cfg.Format = wire.Protobuf
@@ -47,7 +47,7 @@ func startMillrace(t *testing.T, sc script, resync time.Duration) *side {
 	handlers := []func(indexer.Change){s.onMillraceChange}
 	var packer *indexer.Packer
 	if sc.ours.Packed {
-		packer = indexer.NewPacker(x, indexer.PackConfig{After: packAfter, Every: packAfter / 4, Crowd: 2})
+		packer = indexer.NewPacker(x, indexer.PackConfig{After: packAfter, Every: packAfter / 4, InitialBatch: 2})
 		handlers = append(handlers, packer.Handle)
 	}
 	stages := []func(context.Context) error{

@@ -69,7 +69,7 @@ func (a *Adopter) EnqueueAll(cause workqueue.Cause) {
 // WillAdopt reports whether an unfinished run with the given label has yet to be taken over.
 func (a *Adopter) WillAdopt(namespace, label, value string) bool {
 	return slices.ContainsFunc([]runs.Active{a.PipelineRuns, a.TaskRuns}, func(cache runs.Active) bool {
-		return slices.ContainsFunc(cache.Unfinished(), func(unfinished indexer.Glance) bool {
+		return slices.ContainsFunc(cache.Unfinished(), func(unfinished indexer.Metadata) bool {
 			if unfinished.Key().Namespace != namespace {
 				return false
 			}

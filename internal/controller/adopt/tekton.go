@@ -32,7 +32,7 @@ func (w Workloads) Stopped(name string) bool {
 		default:
 			return false
 		}
-		workload, found := cache.Glance(types.NamespacedName{Namespace: w.Namespace, Name: name})
+		workload, found := cache.Metadata(types.NamespacedName{Namespace: w.Namespace, Name: name})
 		if found && slices.ContainsFunc(w.Replicas, func(facet wire.Facet) bool {
 			count, _ := workload.Facet(facet)
 			return count != "" && count != "0"

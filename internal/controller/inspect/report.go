@@ -205,7 +205,7 @@ func (i *Inspector) lookupObject(resource string, key types.NamespacedName) (*Ob
 		return o, nil
 	}
 	stages := r.stages.Load()
-	if g, ok := stages.store.Glance(key); ok {
+	if g, ok := stages.store.Metadata(key); ok {
 		o.Cached, o.ResourceVersion, o.UID, o.Tier = true, g.ResourceVersion(), string(g.UID()), "plain"
 		bytes, packed := g.Size()
 		if o.Bytes = bytes; packed {

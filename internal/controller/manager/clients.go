@@ -53,7 +53,7 @@ type Clients struct {
 	leases     coordination.LeasesGetter
 	leaderLock resourcelock.Interface // the leader Lease
 
-	apiSuccessSignal *reflector.Pulse // tells the reflectors that an API request succeeded
+	apiSuccessSignal *reflector.RecoverySignal // tells the reflectors that an API request succeeded
 
 	Namespaces         *Namespaces // the settings of each namespace
 	Images             taskrun.Images
@@ -82,16 +82,16 @@ func newClients(cfg config.Config, restConfig *rest.Config, registry *metrics.Re
 	restConfig.QPS = -1
 	// With compression on, the API server would compress a watch's initial list and all its later events, which costs CPU on both sides.
 	restConfig.DisableCompression = true
-	pulse := &reflector.Pulse{}
+	signal := &reflector.RecoverySignal{}
 	restConfig.Wrap(withHeaderTimeout)
 	restConfig.Wrap(registry.Transport())
-	restConfig.Wrap(notifyOnSuccess(pulse))
+	restConfig.Wrap(notifyOnSuccess(signal))
 	restConfig.Wrap(tracer.Transport())
 	httpClient, err := rest.HTTPClientFor(restConfig)
 	if err != nil {
 		return nil, fmt.Errorf("create a client for the API server: %w", err)
 	}
-	c := &Clients{apiSuccessSignal: pulse}
+	c := &Clients{apiSuccessSignal: signal}
 	if c.Tekton, err = newRESTClient(restConfig, httpClient, schema.GroupVersion{Group: crds.Group, Version: crds.Version}); err != nil {
 		return nil, err
 	}
@@ -171,21 +171,21 @@ func (c *Clients) startupSteps(cfg config.Config) []startupStep {
 	}
 }
 
-// notifyOnSuccess wraps a transport to report each successful response to pulse. Reflectors use
+// notifyOnSuccess wraps a transport to report each successful response to signal. Reflectors use
 // that signal to end their backoff after an outage.
-func notifyOnSuccess(pulse *reflector.Pulse) func(http.RoundTripper) http.RoundTripper {
-	return func(next http.RoundTripper) http.RoundTripper { return successNotifyingTransport{pulse, next} }
+func notifyOnSuccess(signal *reflector.RecoverySignal) func(http.RoundTripper) http.RoundTripper {
+	return func(next http.RoundTripper) http.RoundTripper { return successNotifyingTransport{signal, next} }
 }
 
 type successNotifyingTransport struct {
-	apiSuccessSignal *reflector.Pulse
+	apiSuccessSignal *reflector.RecoverySignal
 	next             http.RoundTripper
 }
 
 func (b successNotifyingTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := b.next.RoundTrip(req)
 	if err == nil && resp.StatusCode < http.StatusMultipleChoices {
-		b.apiSuccessSignal.Beat()
+		b.apiSuccessSignal.Notify()
 	}
 	return resp, err
 }

@@ -98,7 +98,7 @@ func (h InformerHooks) AddTo(source reflector.Config) reflector.Config {
 }
 
 func (p *process) addReflectorHooks(source reflector.Config, name string, hooks stagemetrics.Chain) reflector.Config {
-	source.Pulse = p.clients.apiSuccessSignal
+	source.Recovery = p.clients.apiSuccessSignal
 	source.Rand = p.host.Random(name)
 	source.Trace = hooks.Source
 	return source

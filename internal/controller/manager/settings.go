@@ -68,7 +68,7 @@ func settingsTrace(log klog.Logger, namespace string, gauge func(configMap, key 
 					fmt.Sprintf("%s: %.200q: %.200s; %s", c.Key, c.Value, c.Wants, describeFallback(c)))
 			}
 		},
-		Righted: func(c settings.Complaint) {
+		Resolved: func(c settings.Complaint) {
 			if c.Fault == settings.Invalid {
 				gauge(c.ConfigMap, c.Key, false)
 			}

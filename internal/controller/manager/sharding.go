@@ -82,7 +82,7 @@ func (p *process) namespaceWeights() (shard.Weights, bool) {
 // sizes, so that the result does not depend on how much a replica has compressed.
 func addNamespaceWeights(weights shard.Weights, store *indexer.Indexer) {
 	for key := range store.Keys() {
-		if o, ok := store.Glance(key); ok {
+		if o, ok := store.Metadata(key); ok {
 			weights[shard.Hash(key.Namespace)] += int64(o.PlainSize())
 		}
 	}

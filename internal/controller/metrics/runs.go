@@ -42,7 +42,7 @@ type runLabelFields struct {
 // readLabelFields reads a run from the cache. It returns the zero value if the run is gone or
 // invalid.
 func (in Runs) readLabelFields(key types.NamespacedName) (run runLabelFields) {
-	if cached, ok := in.Active.Store().Glance(key); ok {
+	if cached, ok := in.Active.Store().Metadata(key); ok {
 		run, _ = wire.Decode[runLabelFields](cached.Peek())
 	}
 	return run

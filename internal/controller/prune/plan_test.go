@@ -147,14 +147,14 @@ func TestPrunerSelectsRunsByTTLAndHistoryLimit(t *testing.T) {
 
 // counted wraps the run cache to count how many runs are decompressed (calls to Peek).
 type counted struct {
-	indexer.Glance
+	indexer.Metadata
 
 	peeks *int
 }
 
 func (c counted) Peek() *wire.Object {
 	*c.peeks++
-	return c.Glance.Peek()
+	return c.Metadata.Peek()
 }
 
 // compressed returns a cache of n compressed TaskRuns of 4 KiB.
@@ -175,7 +175,7 @@ func keepTen(tb testing.TB, cache *indexer.Indexer, seen *annotationCache, group
 	p, n := newPlanner(policyOf("enforcedConfigLevel: namespace", "taskRuns: [{historyLimit: 10, "+group+"}]"), now), 0
 	p.previousAnnotations, *seen = *seen, p.annotationsByUID
 	for key := range cache.Keys() {
-		run, _ := cache.Glance(key)
+		run, _ := cache.Metadata(key)
 		if _, packed := run.Size(); !packed {
 			tb.Fatalf("%s is not compressed", key)
 		}

@@ -27,7 +27,7 @@ func (p *planner) addPods(pods *indexer.Indexer) {
 	}
 	phaseField := wire.NewFacetOf[corev1.Pod]("status.phase")
 	for key := range pods.Keys() {
-		pod, ok := pods.Glance(key)
+		pod, ok := pods.Metadata(key)
 		if !ok {
 			continue
 		}

@@ -192,7 +192,7 @@ func (p *Pruner) planFromCaches(policy *policy, now time.Time) Plan {
 	planner.previousAnnotations, p.annotationsByUID = p.annotationsByUID, planner.annotationsByUID
 	for _, cache := range p.Caches {
 		for key := range cache.Keys() {
-			if run, ok := cache.Glance(key); ok {
+			if run, ok := cache.Metadata(key); ok {
 				planner.addRun(cache.Name(), run)
 			}
 		}

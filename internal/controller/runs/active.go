@@ -34,7 +34,7 @@ func (w Active) Store() *indexer.Indexer { return w.runs }
 func (w Active) Count() int { return w.completionIndex.Len(false) }
 
 // Unfinished returns the runs that have not completed, in key order.
-func (w Active) Unfinished() []indexer.Glance { return w.completionIndex.Glances(false) }
+func (w Active) Unfinished() []indexer.Metadata { return w.completionIndex.ListMetadata(false) }
 
 // Running reports whether a run is unfinished. If the run's Succeeded status was not extracted, the
 // run counts as unfinished.
@@ -84,11 +84,11 @@ func (w Active) Reopened(c indexer.Change) bool {
 }
 
 // owningRuns yields the cached runs that own an object, matched by name and UID.
-func (w Active) owningRuns(o *wire.Object) iter.Seq[indexer.Glance] {
-	return func(yield func(indexer.Glance) bool) {
+func (w Active) owningRuns(o *wire.Object) iter.Seq[indexer.Metadata] {
+	return func(yield func(indexer.Metadata) bool) {
 		for _, owner := range o.Owners() {
 			key := types.NamespacedName{Namespace: o.Key().Namespace, Name: owner.Name}
-			if run, ok := w.runs.Glance(key); ok && run.UID() == owner.UID && !yield(run) {
+			if run, ok := w.runs.Metadata(key); ok && run.UID() == owner.UID && !yield(run) {
 				return
 			}
 		}

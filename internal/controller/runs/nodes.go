@@ -53,7 +53,7 @@ func (n Nodes) State(name string) string {
 	default:
 		return ""
 	}
-	node, ok := n.nodes.Glance(types.NamespacedName{Name: name})
+	node, ok := n.nodes.Metadata(types.NamespacedName{Name: name})
 	if !ok {
 		return placement.NodeMissing
 	}

@@ -30,7 +30,7 @@ func (s *Standby) TakeOver(active Active, q handler.Queue) {
 	s.isLeader.Store(true)
 	for key := range active.runs.Keys() {
 		add := q.AddLow
-		if run, ok := active.runs.Glance(key); ok && active.Running(run) {
+		if run, ok := active.runs.Metadata(key); ok && active.Running(run) {
 			add = q.Add
 		}
 		key.Namespace, key.Name = strings.Clone(key.Namespace), strings.Clone(key.Name)

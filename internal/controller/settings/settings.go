@@ -25,8 +25,8 @@ type Trace struct {
 	Changed func(Change)
 	// Complains is called when a key becomes invalid, unsupported or unknown.
 	Complains func(Complaint)
-	// Righted is called when a reported problem is resolved.
-	Righted func(Complaint)
+	// Resolved is called when a reported problem is resolved.
+	Resolved func(Complaint)
 }
 
 // A Change records the old and new value of a setting.
@@ -101,7 +101,7 @@ func (s *Settings) applyConfigMapLocked(name string, cm configMap) {
 	if wasLoaded {
 		s.reportChanges(before)
 	}
-	reportComplaintsExcept(before.complaints, s.parsed.complaints, s.trace.Righted)
+	reportComplaintsExcept(before.complaints, s.parsed.complaints, s.trace.Resolved)
 	reportComplaintsExcept(s.parsed.complaints, before.complaints, s.trace.Complains)
 	s.signalAllValidLocked()
 }

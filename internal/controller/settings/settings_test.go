@@ -23,7 +23,7 @@ func (d *traceRecorder) trace() settings.Trace {
 		Complains: func(c settings.Complaint) {
 			d.addf("%s: %s: %q %s", c.ConfigMap, c.Key, c.Value, c.Fault)
 		},
-		Righted: func(c settings.Complaint) { d.addf("%s: %s is right", c.ConfigMap, c.Key) },
+		Resolved: func(c settings.Complaint) { d.addf("%s: %s is right", c.ConfigMap, c.Key) },
 	}
 }
 

@@ -26,7 +26,7 @@ import (
 type Controller struct {
 	tracer       *Tracer
 	name         string
-	getCachedRun func(types.NamespacedName) (indexer.Glance, bool)
+	getCachedRun func(types.NamespacedName) (indexer.Metadata, bool)
 	// These two fields of a cached run may hold its parent span context.
 	spanAnnotationField, statusTraceparentField wire.Facet
 
@@ -58,7 +58,7 @@ func (t *Tracer) Controller(name string) *Controller {
 	return &Controller{
 		tracer:                 t,
 		name:                   name,
-		getCachedRun:           func(types.NamespacedName) (indexer.Glance, bool) { return indexer.Glance{}, false },
+		getCachedRun:           func(types.NamespacedName) (indexer.Metadata, bool) { return indexer.Metadata{}, false },
 		spanAnnotationField:    wire.NewFacet(`metadata.annotations["` + spanContextAnnotation(name) + `"]`),
 		statusTraceparentField: wire.NewFacet("status.spanContext.traceparent"),
 		inFlightByKey:          map[types.NamespacedName]*reconcileTraceState{},
@@ -78,7 +78,7 @@ func (c *Controller) Facets() []wire.Facet {
 // Attach sets the cache of runs. Call it before the pool starts.
 func (c *Controller) Attach(runs *indexer.Indexer) {
 	if c != nil {
-		c.getCachedRun = runs.Glance
+		c.getCachedRun = runs.Metadata
 	}
 }
 

@@ -108,13 +108,13 @@ func indexByControllerUID(o *wire.Object, add func(types.UID)) {
 
 // A childSnapshot holds a run's cached children of one kind, in name order.
 type childSnapshot struct {
-	cacheEntries []indexer.Glance
+	cacheEntries []indexer.Metadata
 	children     []*dag.Child
 }
 
 // snapshot returns the run's cached children, reusing the summaries that have not changed.
 func (c Children) snapshot(run types.UID, previous childSnapshot) (childSnapshot, error) {
-	current := childSnapshot{cacheEntries: c.byParentUID.Glances(run)}
+	current := childSnapshot{cacheEntries: c.byParentUID.ListMetadata(run)}
 	current.children = make([]*dag.Child, len(current.cacheEntries))
 	old := 0
 	for i, g := range current.cacheEntries {
@@ -137,13 +137,13 @@ func (c Children) snapshot(run types.UID, previous childSnapshot) (childSnapshot
 
 // anyRunning reports whether any cached child of a run has not completed or has an unknown status.
 func (c Children) anyRunning(run types.UID) bool {
-	return slices.ContainsFunc(c.byParentUID.Glances(run), func(g indexer.Glance) bool {
+	return slices.ContainsFunc(c.byParentUID.ListMetadata(run), func(g indexer.Metadata) bool {
 		summary, known := c.extractedFields.summarizeChild(c.kind, g)
 		return !known || !summary.Done()
 	})
 }
 
-func (c Children) summarizeChild(g indexer.Glance) (dag.Child, error) {
+func (c Children) summarizeChild(g indexer.Metadata) (dag.Child, error) {
 	if summary, known := c.extractedFields.summarizeChild(c.kind, g); known {
 		return summary, nil
 	}
@@ -240,7 +240,7 @@ func (f Facets) List() []wire.Facet { return slices.Clone(f.fields) }
 
 // summarizeChild builds a child's summary from its extracted fields. known is false if extraction
 // failed because a value is too long or the object is malformed.
-func (f Facets) summarizeChild(kind string, g indexer.Glance) (c dag.Child, known bool) {
+func (f Facets) summarizeChild(kind string, g indexer.Metadata) (c dag.Child, known bool) {
 	var v [numFields]string
 	if !g.Facets(f.fields, v[:]) {
 		return c, false

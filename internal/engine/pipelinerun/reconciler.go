@@ -164,7 +164,7 @@ func (r *Reconciler) UnfinishedTaskRuns(run types.UID) (keys []types.NamespacedN
 		if c.kind != crds.KindTaskRun {
 			continue
 		}
-		for _, g := range c.byParentUID.Glances(run) {
+		for _, g := range c.byParentUID.ListMetadata(run) {
 			if summary, known := c.extractedFields.summarizeChild(c.kind, g); known && !summary.Done() {
 				keys = append(keys, g.Key())
 			}

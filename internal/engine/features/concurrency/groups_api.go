@@ -136,7 +136,7 @@ func (g *Groups) readQueueLocked(group groupKey) queue {
 	defer g.requireRelistIfHolderFailedLocked(group, slotHolders(before))
 	current, q := make(map[types.UID]*member, len(before)), make(queue, 0, len(before))
 	for _, s := range g.runKinds {
-		for _, cached := range s.byGroup.Glances(group) {
+		for _, cached := range s.byGroup.ListMetadata(group) {
 			m := before[cached.UID()]
 			if m == nil {
 				m = &member{firstSeen: time.Now()}
@@ -154,7 +154,7 @@ func (g *Groups) readQueueLocked(group groupKey) queue {
 }
 
 // rootRun identifies a run's top-level PipelineRun, or the run itself if it has no parent.
-func (g *Groups) rootRun(s *runKind, cached indexer.Glance) (string, types.UID) {
+func (g *Groups) rootRun(s *runKind, cached indexer.Metadata) (string, types.UID) {
 	key, uid := cached.Key(), cached.UID()
 	run, _ := s.cache.Object(key)
 	for visited := map[types.UID]bool{}; run != nil && !visited[uid]; {

@@ -62,11 +62,11 @@ func noteRepeats(group groupKey, members map[types.UID]*member) {
 		if m.Subject == "" || m.repeats || m.holdsSlot() {
 			continue
 		}
-		isEarlier := func(other indexer.Glance) bool {
+		isEarlier := func(other indexer.Metadata) bool {
 			unfinished := members[other.UID()]
 			return unfinished == nil || compareByAge(unfinished, m) < 0
 		}
-		m.repeats = slices.ContainsFunc(m.kind.byGroup.Glances(subjectKey(group.namespace, group.nameHash, m.Subject)), isEarlier)
+		m.repeats = slices.ContainsFunc(m.kind.byGroup.ListMetadata(subjectKey(group.namespace, group.nameHash, m.Subject)), isEarlier)
 	}
 }
 

@@ -112,7 +112,7 @@ func (run *partialRun) succeededCondition() crds.Condition {
 }
 
 // refreshMember updates m from the cache. It reports whether the run still counts as a member.
-func (g *Groups) refreshMember(s *runKind, m *member, cached indexer.Glance) bool {
+func (g *Groups) refreshMember(s *runKind, m *member, cached indexer.Metadata) bool {
 	run, ok, err := indexer.Read[partialRun](s.cache).Get(cached.Key())
 	if !ok || err != nil || run.UID != cached.UID() {
 		return m.holdsSlot()

@@ -112,7 +112,7 @@ func (g *Groups) olderUnjoinedRun(group groupKey, m *member) string {
 	g.unjoinedRuns.mu.Lock()
 	defer g.unjoinedRuns.mu.Unlock()
 	for _, s := range g.runKinds {
-		for _, cached := range s.byGroup.Glances(groupKey{namespace: group.namespace}) {
+		for _, cached := range s.byGroup.ListMetadata(groupKey{namespace: group.namespace}) {
 			run := g.unjoinedRuns.getOrAddLocked(cached.UID(), cached.ResourceVersion())
 			if run.decodedResourceVersion != cached.ResourceVersion() {
 				g.decodeUnjoinedRun(s, run, cached)
@@ -130,7 +130,7 @@ func (g *Groups) olderUnjoinedRun(group groupKey, m *member) string {
 	return ""
 }
 
-func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Glance) {
+func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Metadata) {
 	run, ok, err := indexer.Read[partialRun](s.cache).Get(cached.Key())
 	if n.groupNamePattern = nil; !ok || err != nil || run.UID != cached.UID() {
 		return

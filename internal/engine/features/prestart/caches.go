@@ -210,7 +210,7 @@ func (s *summaries[S]) all() (all []S) {
 	previous := s.byVersion
 	s.mu.Unlock()
 	current := make(map[version]S, len(previous))
-	for _, g := range s.matching.Glances(struct{}{}) {
+	for _, g := range s.matching.ListMetadata(struct{}{}) {
 		v := version{types.UID(strings.Clone(string(g.UID()))), strings.Clone(g.ResourceVersion())}
 		summary, ok := previous[v]
 		if !ok {
