@@ -36,7 +36,7 @@ func (m Metadata) Label(key string) (string, bool) {
 			return value, set
 		}
 	}
-	return g.Peek().Label(key)
+	return m.Peek().Label(key)
 }
 
 // Size returns the bytes that the object uses in the cache, and whether it is compressed.
