@@ -29,5 +29,27 @@ func Prefer[T any](items []T, wanted func(T) bool) []T {
 	if !slices.ContainsFunc(items, wanted) {
 		return slices.Clone(items)
 	}
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !wanted(item) })
+	return Filter(items, wanted)
+}
+
+// Filter returns a new slice with the items that satisfy keep, in their order. The result is nil only if items is nil.
+func Filter[T any](items []T, keep func(T) bool) []T {
+	kept := items[:0:0]
+	for _, item := range items {
+		if keep(item) {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}
+
+// Count returns the number of items that satisfy matches.
+func Count[T any](items []T, matches func(T) bool) int {
+	count := 0
+	for _, item := range items {
+		if matches(item) {
+			count++
+		}
+	}
+	return count
 }
