@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,7 +8,7 @@ import (
 )
 
 // planning matches the packages that hold the reconcilers' pure decision logic, which must not do I/O.
-var planning = regexp.MustCompile(`^millrace/internal/engine/((taskrun|pipelinerun)/.*|childname|legacy|lostfiles|placement|rejection|rerunplan|timing)$`)
+var planning = regexp.MustCompile(`^millrace/internal/(formats/(childname|layout)|engine/((taskrun|pipelinerun)/.*|legacy|lostfiles|placement|rejection|rerunplan|timing))$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
 var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|imagelookup|registry)|` +
@@ -75,29 +74,6 @@ func TestShippedProgramsImportNoTestSupport(t *testing.T) {
 	for _, p := range packages(t) {
 		if i := slices.IndexFunc(p.Imports, notShipped.MatchString); i >= 0 && !notShipped.MatchString(p.ImportPath) {
 			t.Errorf("%s imports %s", p.ImportPath, p.Imports[i])
-		}
-	}
-}
-
-// If a package under internal/engine imports a package under internal/X, no package under internal/X may depend on the engine.
-func TestReconcilersHaveNoImportCycleBetweenFolders(t *testing.T) {
-	folder := func(importPath string) string {
-		parts := strings.Split(importPath, "/")
-		return path.Join(parts[:min(len(parts), 3)]...)
-	}
-	inEngine := func(importPath string) bool { return strings.HasPrefix(importPath, "millrace/internal/engine/") }
-	all := packages(t)
-	importsEngine := map[string]string{}
-	for _, p := range all {
-		if !inEngine(p.ImportPath) && slices.ContainsFunc(p.Deps, inEngine) {
-			importsEngine[folder(p.ImportPath)] = p.ImportPath
-		}
-	}
-	for _, p := range all {
-		for _, imported := range p.Imports {
-			if back, ok := importsEngine[folder(imported)]; ok && inEngine(p.ImportPath) {
-				t.Errorf("%s imports %s, but %s depends on the engine", p.ImportPath, imported, back)
-			}
 		}
 	}
 }

@@ -5,23 +5,73 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"os"
 	"os/exec"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
-
-	"sigs.k8s.io/yaml"
 )
 
-// allowedImports returns a map from each package to the packages of this module that it may import.
-func allowedImports(t *testing.T) (table map[string][]string) {
-	t.Helper()
-	raw, err := os.ReadFile("testdata/imports.yaml")
-	if err = errors.Join(err, yaml.UnmarshalStrict(raw, &table)); err != nil {
-		t.Fatal(err)
+// layers maps each layer to the other layers that it may import. A layer is a folder with everything below it,
+// except for the folders that are layers themselves. Every layer may import internal/base.
+// The root package, examples, hack and test are in no layer, and may import anything.
+var layers = map[string][]string{
+	"internal/base": {},
+
+	// The informer pipeline knows nothing of Tekton.
+	"wire":      {},
+	"reflector": {"wire"},
+	"transform": {"wire"},
+	"fifo":      {"wire"},
+	"indexer":   {"wire", "fifo"},
+	"predicate": {"wire", "indexer"},
+	"workqueue": {},
+	"handler":   {"wire", "indexer", "predicate", "workqueue"},
+	"reconcile": {"workqueue"},
+
+	// Other controllers use these parts of the process too.
+	"internal/controller/leader":       stages,
+	"internal/controller/probes":       stages,
+	"internal/controller/stagemetrics": stages,
+	"informer":                         withStages("internal/controller/leader", "internal/controller/probes", "internal/controller/stagemetrics"),
+	"informer/informertest":            {"informer", "reconcile", "test"},
+
+	"internal/api/fields": {},
+	"crds":                {"internal/api/fields"},
+	"internal/formats":    {"crds"},
+	"internal/api":        {"crds", "internal/formats"},
+	"internal/network":    {},
+	"internal/files":      {"internal/network"},
+	"entrypoint":          {"crds", "internal/formats", "internal/api", "internal/network", "internal/files"},
+	"internal/engine":     withStages("crds", "internal/formats", "internal/api", "internal/network"),
+	"internal/remote":     {"reconcile", "crds", "internal/formats", "internal/api", "internal/network", "internal/engine"},
+	"internal/controller": withStages("crds", "internal/formats", "internal/api", "internal/network", "internal/engine", "internal/remote"),
+	"internal/cli": {
+		"reconcile", "crds", "internal/formats", "internal/api", "internal/files", "internal/engine", "internal/remote", "internal/controller",
+	},
+}
+
+var stages = []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile"}
+
+func withStages(others ...string) []string { return slices.Concat(stages, others) }
+
+// isBelow reports whether the package name is folder or is inside it.
+func isBelow(name, folder string) bool { return name == folder || strings.HasPrefix(name, folder+"/") }
+
+// layerOf returns the innermost layer that contains a package, or "" if none does.
+func layerOf(name string) string {
+	for ; name != "."; name = path.Dir(name) {
+		if _, ok := layers[name]; ok {
+			return name
+		}
 	}
-	return table
+	return ""
+}
+
+func mayImport(layer, imported string) bool {
+	allowed := append([]string{layer, "internal/base"}, layers[layer]...)
+	return slices.ContainsFunc(allowed, func(folder string) bool { return isBelow(imported, folder) })
 }
 
 // forbidden lists the libraries that Millrace replaces. Only test/oracle may import them, to compare
@@ -66,57 +116,46 @@ func (p pkg) imports() []string {
 	return slices.Compact(all)
 }
 
-func TestPackagesImportOnlyAllowlistedPackages(t *testing.T) {
-	table := allowedImports(t)
+// Test files are exempt, because a test often needs the layers above its own.
+func TestImportsGoDownhill(t *testing.T) {
+	mayImportAnything := regexp.MustCompile(`^millrace($|/(examples|hack|test)/)`)
+	used := map[string]bool{}
 	for _, p := range packages(t) {
+		if mayImportAnything.MatchString(p.ImportPath) {
+			continue
+		}
 		name := strings.TrimPrefix(p.ImportPath, "millrace/")
-		if p.ImportPath == "millrace" {
+		layer := layerOf(name)
+		if layer == "" {
+			t.Errorf("%s is in no layer; move it into one, or add it to the variable layers", name)
 			continue
 		}
-		allowed, known := table[name]
-		if !known {
-			t.Errorf("%s has no entry in testdata/imports.yaml; add one", name)
-			continue
-		}
-		for _, i := range p.imports() {
-			ours, is := strings.CutPrefix(i, "millrace/")
-			forExternalTests := slices.Contains(table[name+"_test"], ours) && !slices.Contains(p.Imports, i) && !slices.Contains(p.TestImports, i)
-			if is && ours != name && !slices.Contains(allowed, ours) && !forExternalTests {
-				t.Errorf("%s imports %s, but testdata/imports.yaml allows only %v", name, ours, allowed)
+		used[layer] = true
+		for _, importPath := range p.Imports {
+			if imported, isOurs := strings.CutPrefix(importPath, "millrace/"); isOurs && !mayImport(layer, imported) {
+				t.Errorf("%s imports %s, but the layer %s may import only internal/base and %v", name, imported, layer, layers[layer])
 			}
+		}
+	}
+	for layer := range layers {
+		if !used[layer] {
+			t.Errorf("the layer %s has no packages", layer)
 		}
 	}
 }
 
-func TestImportAllowlistNamesOnlyExistingPackages(t *testing.T) {
-	table := allowedImports(t)
-	exists := map[string]bool{}
-	for _, p := range packages(t) {
-		name := strings.TrimPrefix(p.ImportPath, "millrace/")
-		exists[name], exists[name+"_test"] = true, len(p.XTestImports) > 0
-	}
-	for name, row := range table {
-		for _, each := range append(row, name) {
-			if !exists[each] {
-				t.Errorf("the table names %s, which is not a package", each)
-			}
+func TestLayersHaveNoCycle(t *testing.T) {
+	var visit func(layer string, trail []string)
+	visit = func(layer string, trail []string) {
+		if slices.Contains(trail, layer) {
+			t.Fatalf("cycle: %v → %s", trail, layer)
+		}
+		for _, next := range layers[layer] {
+			visit(next, append(trail, layer))
 		}
 	}
-}
-
-func TestImportAllowlistHasNoCycle(t *testing.T) {
-	table := allowedImports(t)
-	var visit func(name string, path []string)
-	visit = func(name string, path []string) {
-		if slices.Contains(path, name) {
-			t.Fatalf("cycle: %v → %s", path, name)
-		}
-		for _, next := range table[name] {
-			visit(next, append(path, name))
-		}
-	}
-	for name := range table {
-		visit(name, nil)
+	for layer := range layers {
+		visit(layer, nil)
 	}
 }
 

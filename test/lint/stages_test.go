@@ -19,8 +19,7 @@ var (
 func TestEachDocumentedGuaranteeHasATest(t *testing.T) {
 	code := sources(t, ".go")
 	const shard = "internal/controller/shard"
-	stages := []string{"wire", "reflector", "transform", "fifo", "indexer", "predicate", "handler", "workqueue", "reconcile", shard, "informer", "crcache"}
-	for _, stage := range stages {
+	for _, stage := range withStages(shard, "informer", "crcache") {
 		doc := code[stage+"/doc.go"]
 		documented, tested := map[string]bool{}, map[string]bool{}
 		for _, match := range guaranteeInDoc.FindAllStringSubmatch(doc, -1) {
