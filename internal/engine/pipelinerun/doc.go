@@ -39,7 +39,7 @@
 //  10. Prestart never changes what a run creates or reports. An upcoming TaskRun equals the
 //     real one, apart from the values that running tasks have yet to produce.
 //  11. A matrix with unstarted combinations never succeeds and has no results, whether a limit,
-//     a quota or a crash held them back.
+//     a quota or a crash held them back. A matrix with a missing child has no results either.
 //
 // Reasons, messages, labels and names are Tekton's, because scripts, dashboards and tkn
 // depend on them. The status may skip states that a child passes between two reconciles.

@@ -72,15 +72,29 @@ func (d *DAG) LoadResults(refs []reference.Task) bool {
 			continue
 		}
 		loaded = d.loadTaskResults(from) && loaded
-		if r.Kind == reference.ResultLength {
+		if r.Kind == reference.ResultLength && !d.lacksCombination(from) {
 			d.Scope.Vars.Strings[r.Name] = strconv.Itoa(len(d.Scope.Vars.Arrays[expand.ResultName(r)]))
 		}
 	}
 	return loaded
 }
 
+// IsMissing reports whether a child was deleted, or was submitted and cannot be found.
+func (d *DAG) IsMissing(r Run) bool {
+	return r.Child == nil || r.Child.UID == "" && d.Gone[r.Name]
+}
+
+// lacksCombination reports whether a child of a matrix is missing. Nothing shows what that child emitted, so the results of the
+// others must not pass for the results of the matrix.
+func (d *DAG) lacksCombination(t *Task) bool {
+	return t.Matrix != nil && slices.ContainsFunc(t.Runs, d.IsMissing)
+}
+
 func (d *DAG) loadTaskResults(t *Task) bool {
-	if !t.State.Finished() || t.resultsLoaded || t.unstarted() > 0 {
+	if !t.State.Finished() || t.resultsLoaded {
+		return true
+	}
+	if t.unstarted() > 0 || d.lacksCombination(t) {
 		return true
 	}
 	loaded := true

@@ -163,7 +163,7 @@ func (b *Builder) describeDeletedChildren() string {
 	var out strings.Builder
 	for _, t := range b.DAG.Tasks {
 		for _, r := range t.Runs {
-			if (r.Child == nil || r.Child.UID == "" && b.DAG.Gone[r.Name]) && t.State.Unsuccessful() && out.Len() < 500 {
+			if b.DAG.IsMissing(r) && t.State.Unsuccessful() && out.Len() < 500 {
 				fate := "was deleted before the PipelineRun completed"
 				if runinfo.IsUntraced(b.Run, r.Name) {
 					fate = "is missing, and nothing shows whether it ran, so it was not created again"
