@@ -47,7 +47,7 @@ func TestPreflightExitCodeAnswersForTheStepThatModeNames(t *testing.T) {
 func TestPreflightRejectsAnUnknownRollbackRelease(t *testing.T) {
 	code, stdout, stderr := runCLI(t, nil, "preflight", "--rollback-to", "0.2")
 	out := stdout + stderr
-	if want := `--rollback-to: "0.2" is not an older release; use one of 0.1.0, 0.2.0, 0.3.0, 0.4.0, 0.5.0, 0.6.0, 0.7.0`; code == 0 ||
+	if want := `--rollback-to: "0.2" is not a release that preflight can check; use one of 0.6.0, 0.7.0`; code == 0 ||
 		!strings.Contains(out, want) {
 		t.Errorf("exit code %d, output %q, want an error with %q", code, out, want)
 	}

@@ -64,21 +64,25 @@ func (p *installTest) loadStrayBundle() {
 	sh(p.t, p.new.dir, os.Getenv("LOAD_IMAGE")+" "+string(dir)+" bundle:1")
 }
 
-// checkRollbackPreflight tests `millrace preflight`, which users run before a rollback. The test PipelineRun has a matrix parallelism limit,
-// which older releases do not support. The command must fail and name that run until the run completes, and must then pass.
+// namedMatrix is a run whose child is named after an include entry, which 0.8.0 does not expect.
+const namedMatrix = `{apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: named}, spec: {pipelineSpec: {tasks: [{
+  name: test, matrix: {include: [{name: web, params: [{name: part, value: web}]}]},
+  taskSpec: {params: [{name: part}], steps: [{name: s, image: busybox, script: "echo testing; until [ -e /tmp/go ]; do sleep 0.2; done"}]}}]}}}`
+
+// checkRollbackPreflight tests `millrace preflight`, which users run before a rollback.
+// The command must fail and name a run with a named matrix until that run completes, and must then pass.
 func (p *installTest) checkRollbackPreflight(command string) {
 	p.t.Helper()
 	p.storeStepActionsAsBeta(command)
-	command = withBuiltCLI(command, "0.2.0")
-	p.createHeld("rollback-matrix-limit.yaml")
-	p.awaitLog("limited-test-0", "testing")
-	if s := shell(p.t, p.new.dir, command); s.code != 1 || !strings.Contains(s.out, "PipelineRun "+heldNamespace+"/limited\n") {
+	command = withBuiltCLI(command, "0.8.0")
+	p.held("create -f - <<<'---\n" + namedMatrix + "'")
+	p.awaitLog("named-test-web", "testing")
+	if s := shell(p.t, p.new.dir, command); s.code != 1 || !strings.Contains(s.out, "PipelineRun "+heldNamespace+"/named\n") {
 		p.t.Errorf("%s: exit code %d, want 1 and the run's name:\n%s%s", command, s.code, s.out, s.stderr)
 	}
-	p.release("limited-test-0")
-	p.awaitReason("limited", "Failed")
-	p.wantHeld("get pipelinerun limited -o jsonpath={.status.childReferences[*].name}", "limited-test-0 limited-test-1 limited-test-2")
+	p.release("named-test-web")
+	p.awaitReason("named", "Succeeded")
 	sh(p.t, p.new.dir, command)
 	p.new.run("kubectl apply -k ../mine") // store StepActions as v1 again
-	logf("preflight named the limited matrix until its run had completed")
+	logf("preflight listed the named matrix until its run had completed")
 }

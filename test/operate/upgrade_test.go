@@ -37,8 +37,9 @@ func (p *installTest) upgradedFrom(old docRunner, upgrade, preflight string) {
 		checks = append(checks, p.holdQueuedRun(), p.holdRerun(old))
 	}
 	if old.tag == secondRelease {
-		checks = append(checks, p.holdGatedRuns(), func() { p.checkRollbackPreflight(preflight) })
+		checks = append(checks, p.holdGatedRuns())
 	}
+	checks = append(checks, func() { p.checkRollbackPreflight(preflight) })
 	p.createAction("v1beta1", "beta", "old")
 	drain := begin(p.t, w)
 	more := func() {

@@ -52,34 +52,6 @@ func serveResponses(t *testing.T, responses map[string]any) *rest.Config {
 	})).Config()
 }
 
-func TestRollbackCheckListsRunsThatMustFinishBeforeDowngrading(t *testing.T) {
-	cluster := serve(t, "testdata/rollback.yaml")
-	for release, want := range map[string]string{
-		"0.7.0": "",
-		"0.6.0": "",
-		"0.5.0": "shared",
-		"0.4.0": "registry | shared",
-		"0.3.0": "binding binding-a | prestarted | registry | shared",
-		"0.2.0": "abandoned edited limited queued rejected | binding binding-a | prestarted | registry | reuses-failure | shared",
-		"0.1.0": "abandoned binding binding-a edited limited no-matrix prestarted queued registry rejected reuses-failure reuses-success " +
-			"unlimited task | shared",
-	} {
-		report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(cluster).RESTClient(), Options{RollbackTo: release})
-		require.NoError(t, err)
-		if release != firstRelease && !hasSharedPins(release) { // a warning follows the blockers
-			require.Equal(t, report.Findings[report.Blockers].Objects, []string{"PipelineRun ci/no-matrix"})
-			report.Findings = slices.Delete(report.Findings, report.Blockers, report.Blockers+1)
-		}
-		var findings []string
-		for _, f := range report.Findings {
-			findings = append(findings, strings.NewReplacer("PipelineRun ci/", "", "TaskRun ci/", "").Replace(strings.Join(f.Objects, " ")))
-		}
-		if got := strings.Join(findings, " | "); got != want || report.Blockers != len(findings) {
-			t.Errorf("%s: got %d blockers: %s\nwant %s", release, report.Blockers, got, want)
-		}
-	}
-}
-
 func TestPreflightReportMatchesGoldenFile(t *testing.T) {
 	report, err := Check(t.Context(), typedcorev1.NewForConfigOrDie(serve(t, "testdata/cluster.yaml")).RESTClient(), Options{Resolvers: []string{"listed"}})
 	require.NoError(t, err)

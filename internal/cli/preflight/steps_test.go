@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/yaml"
 
@@ -255,27 +254,8 @@ func TestOldTektonWithASinkWarnsOfFalseCloudEventsInATrial(t *testing.T) {
 	}
 }
 
-func TestRollbackIsBlockedInAModeThatOlderReleasesLack(t *testing.T) {
-	const forbidden, blocker = "/apis/apps/v1/deployments: 403\n", "blocker: Deployment tekton-pipelines/millrace-controller: 0.4.0 lacks the mode "
-	for cluster, want := range map[string][]string{
-		deployments(millraceIn("full")) + millraceRuns: nil,
-		deployments(millraceIn("trial")):               {blocker + "trial, and would reconcile Tekton's runs too"},
-		deployments(millraceIn("controller-only")):     {blocker + "controller-only, and would reconcile Tekton's runs too"},
-		forbidden:                {"warning: /apis/apps/v1/deployments: could not be checked: Forbidden"},
-		forbidden + millraceRuns: {"blocker: /apis/apps/v1/deployments: could not be checked: Forbidden"},
-	} {
-		if diff := cmp.Diff(want, problems(check(t, cluster, Options{RollbackTo: "0.4.0"}))); diff != "" {
-			t.Errorf("%s(-want +got):\n%s", cluster, diff)
-		}
-		if got := problems(check(t, cluster, Options{RollbackTo: "0.5.0"})); len(got) > 0 {
-			t.Errorf("%s: got %q for a release that has every mode", cluster, got)
-		}
-	}
-}
-
 func TestDryRunFindsTheRunsThatAdmissionRejects(t *testing.T) {
 	for denial, want := range map[string]string{
-		"Once the TaskRun has started, only status and statusMessage updates are allowed": "0 Tekton's webhook rejects updates",
 		"User a cannot patch resource taskruns":                                           "0 the takeover of unfinished runs could not be tested",
 		"unknown label":                                                                   "1 Millrace could not take over the run: unknown label",
 	} {
@@ -287,6 +267,13 @@ func TestDryRunFindsTheRunsThatAdmissionRejects(t *testing.T) {
 			t.Errorf("%s: got %d blockers and no finding %q", denial, report.Blockers, want)
 		}
 	}
+}
+
+func TestRunThatLacksTektonsDefaultsCanBeTakenOver(t *testing.T) {
+	const denial = "Once the TaskRun has started, only status and statusMessage updates are allowed"
+	cluster := tektonWith(1, millraceIn("trial")) + millraceRuns
+	denied := check(t, cluster+"/apis/tekton.dev/v1/namespaces/team-b/taskruns/tektons: "+denial, Options{Mode: "controller-only"})
+	require.Equal(t, problems(denied), problems(check(t, cluster, Options{Mode: "controller-only"})))
 }
 
 func TestTypoInAResolversConfigMapIsAWarning(t *testing.T) {

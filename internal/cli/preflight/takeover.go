@@ -24,19 +24,10 @@ func (c *checker) checkTakeover(ctx context.Context, run *unstructured.Unstructu
 	}
 	says := func(err error, text string) bool { return err != nil && strings.Contains(err.Error(), text) }
 
-	// The first patch changes nothing, so only Tekton's own defaults can make it an edit.
-	err := dryRun("{}")
+	// Tekton's webhook treats any update of a run that lacks its current defaults as an edit. Millrace takes such a run over unchanged.
 	const edited = "has started, only status"
-	if says(err, edited) {
-		c.report.add(impact{warns: step1 | step2}, nameOf(run), "Tekton's webhook rejects updates of runs that lack its current defaults",
-			"nothing if Millrace is 0.6.0 or later, which takes these runs over unchanged; otherwise upgrade Millrace before step 2")
-	}
-	if err == nil || says(err, edited) {
-		err = dryRun(fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelEngine, crds.EngineMillrace))
-	}
-	switch {
+	switch err := dryRun(fmt.Sprintf(`{"metadata":{"labels":{%q:%q}}}`, crds.LabelEngine, crds.EngineMillrace)); {
 	case err == nil, apierrors.IsNotFound(err), says(err, edited):
-	case says(err, "a run cannot change its engine"): // the policy of 0.5.0 has no exception for this dry run
 	case apierrors.IsForbidden(err) && says(err, "cannot patch resource"):
 		c.report.add(impact{warns: step2}, nameOf(run), "the takeover of unfinished runs could not be tested",
 			"run preflight as a user who can patch runs; it sends only dry runs")

@@ -57,7 +57,7 @@ func (a *Adopter) findOwned(ctx context.Context, o *object) error {
 	for _, resource := range resources {
 		listed, err := a.list(ctx, resource, o.Namespace, metav1.ListOptions{LabelSelector: ownerLabel + "=" + o.Name})
 		if resource == statefulSets && apierrors.IsForbidden(err) {
-			continue // the manifests of 0.5.0 and of the mode full do not permit this list
+			continue // the manifests of the mode full do not permit this list
 		}
 		if err != nil {
 			return err

@@ -124,7 +124,6 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	}
 	for _, name := range mutatingNames {
 		mutating[name] = watchByName(api.admissionRegistration, "", certificate.ResourceMutating, name, "MutatingWebhookConfiguration", strip)
-		mutating[name].Optional = name == keepSpecConfigurationName // the manifests of 0.5.0 do not permit this watch
 	}
 	validating := watchByName(api.admissionRegistration, "", certificate.ResourceValidating, webhookConfigurationName, "ValidatingWebhookConfiguration", strip)
 	definitions := map[string]*Informer{}
@@ -159,7 +158,7 @@ func (p *process) newWebhookServer(ctx context.Context) (h webhookServer, err er
 	h.certificateWorkers = reconcile.NewPool("certificate", queue, h.reconcileCertificate, reconcile.PoolConfig{
 		Workers: 1, // certificate.Keeper is not safe for concurrent reconciles
 		Trace:   registry.Pool("certificate", 1),
-		Sources: Sources(h.requiredInformers()...), ThrottleHotLoops: true,
+		Sources: Sources(h.informers...), ThrottleHotLoops: true,
 	})
 	if h.listener, err = p.host.Listen(ctx, "tcp", cfg.WebhookBind); err != nil {
 		return webhookServer{}, fmt.Errorf("--webhook-bind-address=%s: %w", cfg.WebhookBind, err)
@@ -213,15 +212,11 @@ func (h webhookServer) run(ctx context.Context, group *errgroup.Group) {
 	})
 }
 
-func (h webhookServer) requiredInformers() []*Informer {
-	return slices.DeleteFunc(slices.Clone(h.informers), func(c *Informer) bool { return c.Optional })
-}
-
 func (h webhookServer) checkReady() error {
 	if h.listener == nil {
 		return nil
 	}
-	for _, c := range h.requiredInformers() {
+	for _, c := range h.informers {
 		if !hasSynced(c) {
 			return fmt.Errorf("the webhook is waiting for the first list of %s: %w", c.Name(), cmp.Or(c.Reflector.LastError(), errNoResponseYet))
 		}

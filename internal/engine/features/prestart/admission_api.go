@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 )
 
@@ -37,7 +36,7 @@ func (m *Manager) disturbsOthers(ctx context.Context, admitted *corev1.Pod) (boo
 		return priority > 0, nil
 	}
 	classes, err := m.parts.PriorityClasses(ctx)
-	if err != nil && !apierrors.IsForbidden(err) { // the RBAC rules of 0.3.0 lack this permission
+	if err != nil {
 		return true, fmt.Errorf("list PriorityClasses: %w", err)
 	}
 	return slices.ContainsFunc(classes, func(c schedulingv1.PriorityClass) bool { return c.Value < priority }), nil
