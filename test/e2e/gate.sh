@@ -4,10 +4,8 @@
 #   KEEP=1                            leave the cluster running
 #   BINARIES                          see devcluster/up.sh; the default is auto, or compiled with EXTRA=1
 #   ACCEPTANCE_DIR, ACCEPTANCE_LIST   more YAML to run, as for make acceptance
-#   ACCEPTANCE_CASES                  more admission cases, as for make acceptance WHAT=validation
 #   PARITY_DIR                        directories with an expected.json, as for make parity
 #   EXTRA=1                           the whole gate; .ci/run sets it
-#   ABSENT_SAMPLES                    the samples that .ci/run did not find, for the report
 #
 # With an argument, it runs one suite on the temporary cluster:
 #   gate.sh e2e        the core end-to-end tests, or those that match ONLY
@@ -120,10 +118,7 @@ core_e2e() {
   e2e -test.run "^($tests)\$" -test.skip 'Kill9|WebhookOutage'
 }
 
-admission_cases() {
-  parity -test.run AdmissionGivesEachCase
-  [ -z "${ACCEPTANCE_CASES:-}" ] || parity -test.run AdmissionGivesEachCase -cases "$ACCEPTANCE_CASES"
-}
+admission_cases() { parity -test.run AdmissionGivesEachCase; }
 
 # outcomes FLAG... runs this repository's recorded inputs, and those of PARITY_DIR.
 outcomes() { parity -test.run RecordedOutcomes -all -dirs "${PARITY_DIR:-}" "$@"; }
@@ -155,11 +150,11 @@ whole_gate() {
   [ -z "${ACCEPTANCE_DIR:-}" ] || part "samples" samples
   part "outcomes on real pods" outcomes -skip-replayed
   part "end-to-end tests" e2e -test.short
-  [ -z "${ABSENT_SAMPLES:-}" ] || leave_out "samples that are absent: $ABSENT_SAMPLES"
+  [ -n "${ACCEPTANCE_DIR:-}" ] || leave_out "Tekton's own examples, which are not in this repository"
   [ -n "${HELM:-}" ] || type -P helm >/dev/null || leave_out "the tests of the Helm chart, which need helm or micromamba"
   leave_out "the random cases that go test -short omits, and slow unit tests: $(sed -n 's/^SLOWEST := \(\$(SLOWEST)\)\?//p' Makefile | tr '|' ' ' | xargs)"
   leave_out "end-to-end tests that are slow or need other nodes or programs: $(skipped_in "end-to-end tests")"
-  leave_out "the long suites of make test WHAT=long: $(LIST=1 SUITES= ONLY= test/e2e/long.sh | cut -d' ' -f1 | xargs)"
+  leave_out "the long suites of make test WHAT=long: $(LIST=1 SUITES=all ONLY= test/e2e/long.sh | cut -d' ' -f1 | xargs)"
 }
 
 record_steps() {

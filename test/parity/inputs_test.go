@@ -18,7 +18,8 @@ import (
 // directories bench/, crds/ and internal/api/, whose files are serialization fixtures that cannot run.
 func repositoryInputs(t *testing.T) (files []string) {
 	t.Helper()
-	skipped := []string{"bench", "crds", "devcluster", "dist", "internal/api"}
+	// Each input in regressions has Tekton's values, which say more than a release's outcome.
+	skipped := []string{"bench", "crds", "devcluster", "dist", "internal/api", "test/parity/regressions"}
 	check(t, fs.WalkDir(os.DirFS(fromRoot(".")), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

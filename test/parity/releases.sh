@@ -17,6 +17,9 @@ install_tree() (
   until [ "$(kubectl -n tekton-pipelines get pods -o name | wc -l)" = 1 ]; do sleep 1; done
 )
 
+# has_package COMMIT NAME succeeds if the release has an internal package of that name, in whichever folder.
+has_package() { [ -n "$(find ".build/releases/$1/internal" -type d -name "$2")" ]; }
+
 # upgrade_from COMMIT installs this checkout. If COMMIT can pass files through a registry, a test does so across the upgrade.
 upgrade_from() {
   if [ ! -d ".build/releases/$1/entrypoint/transfer" ]; then
@@ -24,8 +27,8 @@ upgrade_from() {
     return
   fi
   unpack_registry
-  [ ! -d ".build/releases/$1/internal/formats/buildcache" ] || export HAS_RECORDS=1
-  [ ! -d ".build/releases/$1/internal/formats/stepusage" ] || export HAS_REPORTS=1
+  ! has_package "$1" buildcache || export HAS_RECORDS=1
+  ! has_package "$1" stepusage || export HAS_REPORTS=1
   ! grep -rqF millrace.dev/reads ".build/releases/$1/crds" || export HAS_READS=1
   UPGRADE="$root/test/parity/releases.sh install" go test -count=1 -timeout 1h -tags e2e -v ./test/e2e -run '^TestUpgradeKeepsRegistryWorkspaces$' |
     tee .build/upgrade-registry.log
