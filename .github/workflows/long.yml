@@ -16,11 +16,11 @@ jobs:
     outputs:
       suites: ${{ steps.list.outputs.suites }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
-        run: echo "suites=$(LIST=1 test/e2e/long.sh | cut -d' ' -f1 | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "suites=$(LIST=1 SUITES=all test/e2e/long.sh | cut -d' ' -f1 | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
 
   suite:
     name: ${{ matrix.suite }}
