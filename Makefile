@@ -111,12 +111,18 @@ test-quick: ### test quick: test the main module and run the core end-to-end tes
 	$(if $(ONLY),$(error make test has no ONLY; see "Run one test" in CONTRIBUTING.md))
 	@test/e2e/gate.sh
 
-test-long: ### test long: run the suites that are too slow for .ci/run; the same command resumes (SUITES='NAME…': only these; LIST=1)
+test-long: ### test long: run the suites that are too slow for .ci/run and cover your change; the same command resumes (SUITES=all or 'NAME…'; LIST=1)
 	@test/e2e/long.sh
 
 verify: ### test all: run the whole gate, as .ci/run does, and then the long suites
 	EXTRA=1 $(MAKE) test SUITES=
-	$(MAKE) test-long
+	$(MAKE) test-long SUITES=all
+
+generate: ## regenerate the CRDs, the reference pages and the lists of flags, keys and metrics
+	$(VARIANT)
+
+generate-committed: crds annotations ### generate committed: regenerate the committed files that need neither a cluster nor a browser
+	$(GO) test $(addprefix ./internal/controller/,config metrics) ./internal/cli -short -update
 
 ##@ Test without a cluster
 
@@ -410,9 +416,6 @@ build: ## build the controller and the entrypoint for this machine, into .build/
 	@mkdir -p $(BUILD)/bin
 	$(GO) build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o $(BUILD)/bin/millrace .
 	$(GO) build -trimpath -gcflags=all=-l -ldflags "-s -w -funcalign=16" -o $(BUILD)/bin/entrypoint ./entrypoint
-
-generate: ## regenerate committed files, or generate the JSON Schemas for editors
-	$(VARIANT)
 
 crds: ### generate crds: generate the CRDs from the Go types
 	$(GO) -C hack/tools/crdgen run . -out $(CURDIR)/crds

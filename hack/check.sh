@@ -7,12 +7,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . test/e2e/lib.sh
 root=$PWD
 
-merge_base() {
-  local branches
-  branches=$(git for-each-ref --format='%(refname)' refs/heads/main 'refs/remotes/*/main' | grep -vxF "$(git symbolic-ref -q HEAD)") || branches=HEAD
-  git merge-base HEAD $branches
-}
-
 # nearest PATTERN DIR prints the closest directory, from DIR upwards, that has a file matching PATTERN.
 nearest() {
   local dir=$2
@@ -87,8 +81,8 @@ lint() {
   return $status
 }
 
-base=$(git rev-parse --short --verify --quiet "${BASE:-$(merge_base)}^{commit}") || die "cannot find the commit to compare with; set BASE to a commit"
-changed=$({ git diff -z --name-only --no-renames "$base" -- && git ls-files -z --others --exclude-standard; } | tr '\0' '\n')
+base=$(base_commit)
+changed=$(changed_files "$base")
 if [ -z "$changed" ]; then
   say "nothing changed since $base, so nothing was checked; to check the last commit, run make check BASE=HEAD~1"
   exit

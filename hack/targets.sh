@@ -13,10 +13,8 @@ describe() { variants "$1" | while read -r name _ text; do printf '  WHAT=%-13s 
 list() {
   sed -n 's/^##@ /- /p; s/^\([a-z0-9-]*\):.* ## /\1 /p' Makefile | while read -r target text; do
     if [ "$target" = - ]; then printf '\n%s\n' "$text"; else printf '  %-11s %s\n' "$target" "$text"; fi
-    names=$(variants "$target" | cut -d' ' -f1 | paste -sd'|' -)
-    [ -z "$names" ] || printf '%16sWHAT=%s\n' '' "$names"
   done
-  printf '\nThe first value of WHAT is the default. To describe the values for a target: make help WHAT=sim\n'
+  printf '\nMost changes need only the first group. Many targets have variants, which WHAT selects. To list them: make help WHAT=sim\n'
 }
 
 die() { printf '%s\n' "$@" >&2; exit 2; }

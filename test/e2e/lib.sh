@@ -94,3 +94,13 @@ build_test_programs() {
 
 # play PACKAGE FLAG... runs the tests of test/PACKAGE in their directory, as go test does. Some send Ctrl-C, which a shell's background job would ignore.
 play() { (cd "test/$1" && exec env --default-signal=INT,HUP "$PROGRAMS/$1.test" -test.timeout 2h -test.v "${@:2}"); }
+
+# base_commit prints the commit to compare with: BASE, or the merge base with main, or on main with origin/main.
+base_commit() {
+  local branches
+  branches=$(git for-each-ref --format='%(refname)' refs/heads/main 'refs/remotes/*/main' | grep -vxF "$(git symbolic-ref -q HEAD)") || branches=HEAD
+  git rev-parse --short --verify --quiet "${BASE:-$(git merge-base HEAD $branches)}^{commit}" || die "cannot find the commit to compare with; set BASE to a commit"
+}
+
+# changed_files COMMIT prints the files that differ from the commit, including uncommitted and untracked ones.
+changed_files() { { git diff -z --name-only --no-renames "$1" -- && git ls-files -z --others --exclude-standard; } | tr '\0' '\n'; }

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# make test WHAT=long: runs the suites that are too slow for .ci/run, and goes on after a failure.
+# make test WHAT=long: runs the suites that are too slow for .ci/run and that cover the changed files. It goes on after a failure.
 # It skips the suites that have passed on the same code, so the same command resumes an interrupted or failed run.
+#   BASE=COMMIT      compare with this commit instead of main
+#   SUITES=all       run every suite, whatever has changed
 #   SUITES='NAME…'   run only these, even if they have passed
 #   LIST=1           print the suites instead
 #   CRIO_BIN, DOCKER_BIN   directories with the programs of these runtimes; each adds a suite
@@ -56,11 +58,28 @@ LIST
   [ -z "${DOCKER_BIN:-}" ] || echo 'docker           e2e WHAT=docker'
 }
 
+# covering_suites prints the suites that suites.txt lists for the changed files, in the order in which they run.
+covering_suites() {
+  local changed pattern covering
+  changed=$(changed_files "$1")
+  suites | cut -d' ' -f1 | grep -xFf <(grep '^[^#]' test/e2e/suites.txt | while read -r pattern covering; do
+    if grep -qE "^($pattern)" <<<"$changed"; then tr ' ' '\n' <<<"$covering"; fi
+  done) || true
+}
+
 # code identifies the checkout's commit and uncommitted changes.
 code() { { git rev-parse HEAD && git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r cat; } | sha256sum; }
 
 [ -z "${ONLY:-}" ] || die "ONLY does not apply to the long suites; use SUITES='NAME…'"
 names=$(suites | cut -d' ' -f1)
+case ${SUITES:-} in
+all) SUITES= ;;
+'')
+  base=$(base_commit)
+  names=$(covering_suites "$base")
+  [ -n "$names" ] || { say "no long suite covers the changes since $base; to run every suite, add SUITES=all"; exit; }
+  ;;
+esac
 for name in ${SUITES:-}; do
   grep -qxF -- "$name" <<<"$names" || die "there is no long suite $name; separate the names with spaces, and use these: $(xargs <<<"$names")"
 done
