@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"millrace/internal/base/collect"
 	"millrace/test/simulation/kubelet"
 )
 
@@ -166,7 +167,7 @@ func (p *filePipeline) mayFailInRegistry() bool {
 }
 
 func (p *filePipeline) yaml(namespace, repository string) string {
-	regular := slices.DeleteFunc(slices.Clone(p.tasks), func(t *fileTask) bool { return t.final })
+	regular := collect.Filter(p.tasks, func(t *fileTask) bool { return !t.final })
 	return fmt.Sprintf(`{apiVersion: tekton.dev/v1, kind: PipelineRun,
  metadata: {name: r, namespace: %s, annotations: {millrace.dev/workspace-repository: %s, %s}},
  spec: {workspaces: [{name: w, volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}],

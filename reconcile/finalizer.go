@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/base/collect"
 )
 
 // HasFinalizer reports whether o has the named finalizer.
@@ -28,6 +30,6 @@ func RemoveFinalizer(o metav1.Object, name string) (changed bool) {
 	if !HasFinalizer(o, name) {
 		return false
 	}
-	o.SetFinalizers(slices.DeleteFunc(slices.Clone(o.GetFinalizers()), func(f string) bool { return f == name }))
+	o.SetFinalizers(collect.Filter(o.GetFinalizers(), func(f string) bool { return f != name }))
 	return true
 }

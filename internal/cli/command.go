@@ -112,9 +112,10 @@ func (a App) Execute(ctx context.Context, args []string, getenv func(string) str
 		}
 		err = command.UsageError{Err: err}
 	}
+	startsController := executed == root && (len(args) == 0 || strings.HasPrefix(args[0], "-"))
 	switch {
 	case err == nil, errors.Is(err, command.ErrReported), errors.As(err, new(command.InterruptedError)):
-	case errors.As(err, new(command.UsageError)) && executed == root && (len(args) == 0 || strings.HasPrefix(args[0], "-")):
+	case errors.As(err, new(command.UsageError)) && startsController:
 		streams.Printf("millrace: %v (see millrace help %s)\n", err, controllerTopic)
 	case errors.As(err, new(command.UsageError)):
 		streams.Printf("millrace: %v (see %s --help)\n", err, executed.CommandPath())

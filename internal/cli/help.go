@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/command"
 	"millrace/internal/controller/config"
 )
@@ -54,7 +55,7 @@ func rootHelp(root *cobra.Command) string {
 	p := newHelpPage(root.OutOrStdout())
 	p.examples(root.Example)
 	p.WriteString("usage: millrace COMMAND [flags]\n")
-	p.commands(slices.DeleteFunc(slices.Clone(root.Commands()), func(c *cobra.Command) bool { return slices.Contains(rare, c.Name()) }))
+	p.commands(collect.Filter(root.Commands(), func(c *cobra.Command) bool { return !slices.Contains(rare, c.Name()) }))
 	p.WriteString("\n")
 	p.paragraphs("More commands: " + strings.Join(rare, ", ") + ".\n" +
 		"millrace help COMMAND describes a command and its flags.\n" +

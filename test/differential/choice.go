@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+
+	"millrace/internal/base/collect"
 )
 
 // A chooser makes the generator's pseudo-random choices. Each choice depends only on the seed and on a path that names it, such as "build/s1/env/A".
@@ -46,7 +48,7 @@ func (c chooser) chance(name string, percent uint64) bool {
 
 // some returns a random subset of names. Each name is included with the given probability.
 func (c chooser) some(percent uint64, names ...string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.chance(name, percent) })
+	return collect.Filter(names, func(name string) bool { return c.chance(name, percent) })
 }
 
 // atLeastOne returns a random subset of names. If the subset would be empty, it returns only the last name.

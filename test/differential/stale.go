@@ -1,6 +1,8 @@
 package differential
 
-import "slices"
+import (
+	"millrace/internal/base/collect"
+)
 
 // A stale reference names a param, key, index or workspace that does not exist. This file adds tasks and steps that have one.
 // Tekton and Millrace differ if a pipeline task's when expression has one, if a step's has one with "notin", and if a pipeline task runs and
@@ -27,7 +29,7 @@ func (p *pipeline) addStaleTask(c chooser) {
 	pt, list := object{"name": "stale"}, "finally"
 	references := []string{"$(params.text.key)", "$(params.text[0])"}
 	if !c.chance("finally", 50) {
-		pt["runAfter"], list = slices.DeleteFunc(slices.Clone(p.tasks), func(name string) bool { return name == finallyTask }), "tasks"
+		pt["runAfter"], list = collect.Filter(p.tasks, func(name string) bool { return name != finallyTask }), "tasks"
 	} else if p.embedded { // admission rejects these anywhere else
 		references = append(references, "$(params.gone)", "$(params.pair.gone)")
 	}

@@ -3,6 +3,8 @@ package differential
 import (
 	"slices"
 	"strings"
+
+	"millrace/internal/base/collect"
 )
 
 // A valueType is the type of a param or result. Besides Tekton's three types there is configName, a string whose value is a ConfigMap's name.
@@ -111,7 +113,7 @@ func (s scope) withoutText(text string) scope {
 func (s scope) withoutNUL() scope { return s.withoutText("\x00") }
 
 func (s scope) withoutLiterals(containing string) scope {
-	s.literals = slices.DeleteFunc(slices.Clone(s.literals), func(text string) bool { return strings.Contains(text, containing) })
+	s.literals = collect.Filter(s.literals, func(text string) bool { return !strings.Contains(text, containing) })
 	return s
 }
 

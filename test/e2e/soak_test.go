@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 )
 
 // soakTask is a Task that appends its pod's UID to a hostPath file once a second, and appends "done" at the end. Even a partitioned
@@ -160,7 +161,7 @@ func (s space) checkSoak(dir string, kinds map[string]soakKind) {
 	for _, run := range listOf[crds.TaskRun](s, "taskruns") {
 		log, _ := os.ReadFile(filepath.Join(dir, run.Name)) // the file is missing if no step started
 		lines := slices.Compact(strings.Fields(string(log)))
-		pods := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line == "done" })
+		pods := collect.Filter(lines, func(line string) bool { return line != "done" })
 		if len(slices.Compact(slices.Sorted(slices.Values(pods)))) != len(pods) {
 			s.t.Errorf("%s: attempts overlapped: %s", run.Name, lines)
 		}

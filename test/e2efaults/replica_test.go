@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -22,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"millrace/internal/base/collect"
 	"millrace/test/faultproxy"
 	"millrace/test/util/testcluster"
 )
@@ -206,7 +206,7 @@ func (r *replica) current() *process {
 func (r *replica) exitedProcesses() []*process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(r.processes), func(p *process) bool { return !p.exited() })
+	return collect.Filter(r.processes, func(p *process) bool { return p.exited() })
 }
 
 // signal signals the first replica's current process.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/test/util/benchmark"
 )
 
@@ -69,7 +70,7 @@ func (all timeline) see(pod *corev1.Pod, now time.Time) {
 			*at = now
 		}
 	}
-	steps := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool { return !strings.HasPrefix(s.Name, "step-") })
+	steps := collect.Filter(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return strings.HasPrefix(s.Name, "step-") })
 	first(&times.owned, pod.Labels[crds.LabelWaiting] == "")
 	first(&times.scheduled, pod.Spec.NodeName != "")
 	first(&times.exited, len(steps) > 0 && !slices.ContainsFunc(steps, func(s corev1.ContainerStatus) bool { return s.State.Terminated == nil }))

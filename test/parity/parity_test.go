@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"millrace/internal/base/collect"
 	"millrace/test/differential"
 )
 
@@ -143,7 +144,7 @@ func selected(t *testing.T, files []string) []string {
 	t.Helper()
 	pattern, err := regexp.Compile(*only)
 	check(t, err)
-	files = slices.DeleteFunc(slices.Clone(files), func(file string) bool { return !pattern.MatchString(file) })
+	files = collect.Filter(files, func(file string) bool { return pattern.MatchString(file) })
 	if len(files) == 0 {
 		t.Fatalf("no input matches %q", *only)
 	}

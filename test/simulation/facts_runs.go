@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/simulation/kubelet"
 )
@@ -245,7 +246,7 @@ func (r *Run) lostTime() time.Duration {
 
 // filtered returns the elements that match.
 func filtered[T any](all []T, matches func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(v T) bool { return !matches(v) })
+	return collect.Filter(all, func(v T) bool { return matches(v) })
 }
 
 // count returns the number of elements that match.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"millrace/internal/base/collect"
 )
 
 // A Reproducer runs plans, possibly in parallel, and finds the first plan that still violates the invariant. It returns that plan's index, or -1,
@@ -103,7 +105,7 @@ func withoutChunk(units, part [][]string) [][]string {
 func (s *shrinking) prune(units [][]string) [][]string {
 	var left [][]string
 	for _, unit := range units {
-		if unit = slices.DeleteFunc(slices.Clone(unit), func(name string) bool { return !slices.Contains(s.needed, name) }); len(unit) > 0 {
+		if unit = collect.Filter(unit, func(name string) bool { return slices.Contains(s.needed, name) }); len(unit) > 0 {
 			left = append(left, unit)
 		}
 	}

@@ -92,7 +92,8 @@ func (b *builder) cutHistory() (shortened bool) {
 	var shallow []string
 	for commit, parents := range b.parents {
 		cut := slices.ContainsFunc(parents, func(parent string) bool { return !b.inHistory(parent) })
-		if shortened = shortened || cut; cut || len(parents) == 0 && slices.Contains(b.shallow, commit) {
+		shortened = shortened || cut
+		if wasShallow := len(parents) == 0 && slices.Contains(b.shallow, commit); cut || wasShallow {
 			shallow = append(shallow, commit)
 		}
 	}

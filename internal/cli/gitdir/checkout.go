@@ -79,9 +79,10 @@ func (clone *Clone) checkOut(ctx context.Context, c *Commit, prefix string, loca
 		file, found := local(e.name)
 		found = found && !e.assumeUnchanged                                     // the commit lacks its edits
 		isSame := file.Size+int64(len(file.Link)) == size && !converted[e.name] // a conversion of line endings changes the size
+		hasSameType := found && e.mode != modeSubmodule && (e.mode == modeSymlink) == (file.Link != "")
 		switch {
 		case e.skipWorktree: // outside a sparse checkout
-		case found && e.mode != modeSubmodule && (e.mode == modeSymlink) == (file.Link != "") && (isSame || inLFS[e.name]):
+		case hasSameType && (isSame || inLFS[e.name]):
 			uploaded[e.name], clone.Local[path.Join(prefix, e.name)] = file, 0o644
 			if e.mode == modeExecutable {
 				clone.Local[path.Join(prefix, e.name)] = 0o755

@@ -58,7 +58,7 @@ func (c *checker) back(from step) []string {
 		return []string{"# Follow the section Return to Tekton in docs/operate/migration.md."}
 	case from == controllerOnly:
 		return c.scaleTekton(func(w *workload) int { return max(w.Spec.Replicas, 1) })
-	case c.sharesCluster() && len(c.report.TrialNamespaces)+len(c.report.UnfinishedRuns) == 0 && c.tekton.running() && !c.incomplete:
+	case c.sharesCluster() && c.tekton.running() && c.millraceIsUnused():
 		deleteRest := c.kubectl("-n %s delete secret/millrace-webhook-certs lease/millrace-controller --ignore-not-found", c.millrace.Namespace)
 		if uninstall := c.helm("uninstall", "--wait"); uninstall != "" {
 			return []string{uninstall, deleteRest}
@@ -149,4 +149,9 @@ func (c *checker) replaceTekton() (commands []string) {
 			c.kubectl("delete mutatingwebhookconfiguration zz-millrace-engine --ignore-not-found"))
 	}
 	return commands
+}
+
+// millraceIsUnused reports whether the check has seen everything, and has found no trial namespace and no unfinished run.
+func (c *checker) millraceIsUnused() bool {
+	return !c.incomplete && len(c.report.TrialNamespaces)+len(c.report.UnfinishedRuns) == 0
 }

@@ -108,7 +108,8 @@ func (c *checker) checkInstallation(ctx context.Context) {
 				"check the kustomization's image, and the pod's events and log")
 		}
 	}
-	if c.report.current == full && c.millrace.Status.UnavailableReplicas > 0 && (c.tekton.running() || c.tektonWebhook.running()) {
+	tektonRuns := c.tekton.running() || c.tektonWebhook.running()
+	if c.report.current == full && c.millrace.Status.UnavailableReplicas > 0 && tektonRuns {
 		c.report.add(impact{blocks: step3}, c.millrace.String(), "the mode full cannot start while Tekton's controller or webhook is running",
 			"follow Replace Tekton or Return to Tekton in docs/operate/migration.md; do not delete this installation, which holds the CRDs")
 	}

@@ -104,7 +104,8 @@ func isCompleted(object *unstructured.Unstructured) bool {
 
 func (c *checker) isUnfinishedMillraceRun(object *unstructured.Unstructured) bool {
 	_, labelled := object.GetLabels()[crds.LabelEngine]
-	return c.sharesCluster() && labelled && isRun(object) && !isCompleted(object)
+	isMillraces := c.sharesCluster() && labelled
+	return isMillraces && isRun(object) && !isCompleted(object)
 }
 
 // listUnfinishedRun adds run to the report's UnfinishedRuns, unless its parent is already there. Parents come first, because

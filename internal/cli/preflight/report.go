@@ -194,7 +194,11 @@ func (r *Report) printSteps(p *page) {
 		}
 	}
 	// Undoing migration step 3 removes Millrace, so steps 1 and 2 then need no undo commands.
-	for s := r.current; s > noStep && (s == r.current || r.current < full && s > r.target); s-- {
+	undoesEarlierSteps := r.current < full
+	for s := r.current; s > noStep; s-- {
+		if s != r.current && (!undoesEarlierSteps || s <= r.target) {
+			break
+		}
 		p.commands(fmt.Sprintf("To undo step %d", s), r.Steps[s-1].Back)
 	}
 	if r.current < full {

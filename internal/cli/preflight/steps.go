@@ -120,7 +120,8 @@ func (c *checker) planSteps() {
 				s.BlockedNamespaces = sortedSet(append(s.BlockedNamespaces, f.BlocksTrialIn...))
 			}
 		}
-		if s.Blockers == 0 && (n > r.current || n == trial && r.current == trial) { // step 1 can be repeated to add another namespace to the trial
+		repeatsTrial := n == trial && r.current == trial // to add another namespace
+		if s.Blockers == 0 && (n > r.current || repeatsTrial) {
 			s.Forward = c.forward(n)
 		}
 		r.Steps = append(r.Steps, s)

@@ -8,6 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/base/collect"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
@@ -22,7 +23,7 @@ type Conflicts struct {
 
 // NewConflicts returns a Conflicts for the given values of --managed-by. It returns nil if the only value is the default, crds.ManagedBy.
 func NewConflicts(managedBy []string, recorder call.Recorder) *Conflicts {
-	managers := slices.DeleteFunc(slices.Clone(managedBy), func(name string) bool { return name == crds.ManagedBy })
+	managers := collect.Filter(managedBy, func(name string) bool { return name != crds.ManagedBy })
 	if len(managers) == 0 {
 		return nil
 	}

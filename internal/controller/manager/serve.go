@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/controller/probes"
 	"millrace/reconcile"
 )
@@ -17,7 +17,7 @@ func readinessCheck(ctx context.Context, informers ...*Informer) func() error {
 		if ctx.Err() != nil {
 			return errors.New("stopping")
 		}
-		missing := slices.DeleteFunc(slices.Clone(informers), hasSynced)
+		missing := collect.Filter(informers, func(c *Informer) bool { return !hasSynced(c) })
 		if len(missing) == 0 {
 			return nil
 		}

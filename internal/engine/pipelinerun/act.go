@@ -152,7 +152,8 @@ func (p *Pass) createChild(ctx context.Context, c dag.Child, object metav1.Objec
 		return false, nil
 	}
 	replan, err := p.handleFailedChild(ctx, c, createErr)
-	if p.Rejected[c.Name] != nil || !call.InDoubt(createErr) && !apierrors.IsAlreadyExists(createErr) && !p.hasChild(c.ID()) {
+	mayExist := call.InDoubt(createErr) || apierrors.IsAlreadyExists(createErr) || p.hasChild(c.ID())
+	if p.Rejected[c.Name] != nil || !mayExist {
 		p.unused[c.ID()] = submitted
 	}
 	return replan, err

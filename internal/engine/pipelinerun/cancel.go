@@ -49,7 +49,8 @@ func (p *Pass) showFirstFailure(cancels []*cancellation) (wait time.Duration) {
 		return 0
 	}
 	i := slices.IndexFunc(p.Children, func(c *dag.Child) bool {
-		return c.PipelineTask == task && c.Kind == crds.KindTaskRun && c.Status == corev1.ConditionFalse && !c.Cancelled
+		failedByItself := c.Status == corev1.ConditionFalse && !c.Cancelled
+		return c.PipelineTask == task && c.Kind == crds.KindTaskRun && failedByItself
 	})
 	if i < 0 {
 		return 0
@@ -78,7 +79,9 @@ func (p *Pass) cancelChildren(ctx context.Context, cancels []*cancellation, past
 	for _, next := range cancels {
 		if inFlight == max(p.r.parts.ConcurrentCancels, 1) {
 			inFlight--
-			if c := <-returned; c.panicked != "" || c.err != nil && (!pastConflicts || !apierrors.IsConflict(c.err)) {
+			c := <-returned
+			isTolerated := pastConflicts && apierrors.IsConflict(c.err)
+			if c.panicked != "" || c.err != nil && !isTolerated {
 				break
 			}
 		}

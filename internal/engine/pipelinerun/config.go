@@ -63,7 +63,8 @@ type Config struct {
 }
 
 func (c *Config) canResolve(resolver string) bool {
-	return resolver == crds.ResolverCluster || c.hasRemoteResolvers && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
+	isBuiltIn := resolver == crds.ResolverCluster || c.hasRemoteResolvers && resolution.IsRemote(resolver)
+	return isBuiltIn || c.Resolver != nil && c.Resolver(resolver)
 }
 
 func (c *Config) validationOptions() validation.Options {

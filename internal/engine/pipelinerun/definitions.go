@@ -62,7 +62,8 @@ func (p *Pass) LoadPipeline(ctx context.Context) (err error) {
 
 // shouldResolvePipeline reports whether the run needs its remote Pipeline yet.
 func (p *Pass) shouldResolvePipeline() bool {
-	return p.Run.HasStarted() || !p.Run.IsCancelled() && (!p.Run.IsPending() || p.ResolveWhilePending)
+	isHeldBack := p.Run.IsPending() && !p.ResolveWhilePending
+	return p.Run.HasStarted() || !p.Run.IsCancelled() && !isHeldBack
 }
 
 func (p *Pass) loadLocalDefinitions(ctx context.Context, next planner.Plan) error {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/pipelinerun/runinfo"
@@ -110,7 +111,9 @@ func (p *Pass) observeRun(ctx context.Context, fromServer bool) (err error) {
 		return nil // p.Run was decoded by an earlier reconcile
 	}
 	p.Run, p.DecodeErr, err = p.r.runClient.Read(ctx, p.Key, fromServer)
-	p.Confirmed = p.Confirmed || fromServer && p.Run != nil && p.DecodeErr == nil
+	if fromServer && p.Run != nil && p.DecodeErr == nil {
+		p.Confirmed = true
+	}
 	return err
 }
 
@@ -223,8 +226,8 @@ func (p *Pass) listChildrenOfKinds(ctx context.Context, kinds []string) error {
 			continue
 		}
 		hasKind := func(c *dag.Child) bool { return c.Kind == ofKind.kind }
-		others := slices.DeleteFunc(slices.Clone(p.Children), hasKind)
-		known := slices.DeleteFunc(slices.Clone(p.Children), func(c *dag.Child) bool { return !hasKind(c) })
+		known := collect.Filter(p.Children, hasKind)
+		others := collect.Filter(p.Children, func(c *dag.Child) bool { return !hasKind(c) })
 		listed, err := p.listChildrenFromAPIServer(ctx, ofKind, known)
 		if err != nil {
 			return err
@@ -322,7 +325,8 @@ func (p *Pass) prefetchResults(ctx context.Context) {
 		if _, known := p.Results[child.Name]; known || child.Kind != crds.KindTaskRun || child.Child == nil {
 			continue
 		}
-		if run, ok, err := p.r.parts.Caches.TaskRun(p.Named(child.Name)); ok && err == nil && run.IsDone() && run.UID == child.Child.UID {
+		run, found, err := p.r.parts.Caches.TaskRun(p.Named(child.Name))
+		if isCached := found && err == nil; isCached && run.IsDone() && run.UID == child.Child.UID {
 			if results, err := p.taskRunResults(ctx, &run); err == nil {
 				p.Results[child.Name] = results
 			}

@@ -57,14 +57,19 @@ func (s *runStore) with(key types.NamespacedName, use func(*runRecord)) {
 	}
 	use(record)
 	switch {
-	case record.decoded == nil && !record.hasControls && len(record.unused) == 0 && record.completedVersion == "" && record.deletion == nil &&
-		len(record.warnings) == 0:
+	case record.isEmpty():
 		delete(s.records, key)
 	case s.records == nil:
 		s.records = map[types.NamespacedName]*runRecord{key: record}
 	default:
 		s.records[key] = record
 	}
+}
+
+func (r *runRecord) isEmpty() bool {
+	helpsNextReconcile := r.decoded != nil || r.hasControls || r.completedVersion != ""
+	hasPendingWrites := len(r.unused) > 0 || len(r.warnings) > 0 || r.deletion != nil
+	return !helpsNextReconcile && !hasPendingWrites
 }
 
 // updateWarnings replaces a run's warnings with the result of change, and returns that result.
@@ -106,8 +111,11 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 	var decoded *decodedRun
 	var scheduling controls.Scheduling
 	// Keep a decoded copy only if this controller manages the run. Other runs are not reconciled on completion, so their copy would leak.
-	if p.Run != nil && p.isManaged() && !p.Run.IsDone() && p.DecodeErr == nil {
-		decoded = &decodedRun{p.Run, p.Index, p.childSnapshots, p.Confirmed, p.Gone, p.Untraced, p.AllChildrenKnown, p.childRejected, p.Kept, nil}
+	if isDecoded := p.Run != nil && p.DecodeErr == nil; isDecoded && p.isManaged() && !p.Run.IsDone() {
+		decoded = &decodedRun{
+			run: p.Run, dagIndex: p.Index, childSnapshots: p.childSnapshots, confirmedByAPIServer: p.Confirmed, deletedChildren: p.Gone,
+			untraced: p.Untraced, allChildrenKnown: p.AllChildrenKnown, childRejected: p.childRejected, kept: p.Kept,
+		}
 		scheduling = controls.Of(p.Run)
 		if scheduling.HasLimits() {
 			decoded.results = p.Results

@@ -61,7 +61,8 @@ func (s *Scope) validateDefinition(kind, resolver string, definition any, suppli
 		lenient.Remote, lenient.Supplied = true, supplied
 		lenient.IgnoreInvalidAnnotations = metav1.GetControllerOfNoCopy(s.Run) != nil && validation.InFlight(s.Run)
 		run, isRun := s.Run.(interface{ HasStarted() bool })
-		lenient.Stored = resolver == crds.ResolverCluster || isRun && run.HasStarted() || validation.RepeatsStored(s.Run)
+		hasStarted := isRun && run.HasStarted()
+		lenient.Stored = resolver == crds.ResolverCluster || hasStarted || validation.RepeatsStored(s.Run)
 		if fatal, _ := validateAsStored(definition, lenient); len(fatal) > 0 {
 			return fmt.Errorf("%w %.253s: %s", ErrInvalid, metadataOf(definition).GetName(), summarize(fatal))
 		}

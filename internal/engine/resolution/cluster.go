@@ -20,7 +20,8 @@ func Cluster(ref crds.ResolverRef, kind, namespace string) (types.NamespacedName
 	key := types.NamespacedName{Namespace: namespace}
 	for _, param := range ref.Params {
 		value := param.Value
-		if (param.Name == "name" || param.Name == "namespace") && value.Type != crds.ParamTypeString && value.Type != "" {
+		isString := value.Type == crds.ParamTypeString || value.Type == ""
+		if (param.Name == "name" || param.Name == "namespace") && !isString {
 			return key, fmt.Errorf("cluster resolver: param %q must be a string", param.Name)
 		}
 		switch param.Name {

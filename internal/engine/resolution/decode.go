@@ -64,7 +64,8 @@ func toCurrentVersion(raw []byte, t reflect.Type, kind, version string) (current
 	if err := kjson.Unmarshal(raw, &tree); err != nil {
 		return nil, nil, err
 	}
-	isCurrent := version == crds.Version || kind == crds.KindStepAction && (version == "v1alpha1" || version == crds.VersionStepActions)
+	isOlderStepAction := kind == crds.KindStepAction && (version == "v1alpha1" || version == crds.VersionStepActions) // it has the fields of v1
+	isCurrent := version == crds.Version || isOlderStepAction
 	report := fields.Check(tree, t, fields.Options{V1Beta1: !isCurrent, Remote: true})
 	if len(report.Rejected) > 0 {
 		return nil, nil, errors.New(summarize(report.Rejected))

@@ -119,7 +119,9 @@ func (p ClusterPolicy) checkAccess(key types.NamespacedName) error {
 
 // blocks also reads an invalid list, such as "a;b" or "team-*", as its author meant it. A mistake must not lift the restriction.
 func (p ClusterPolicy) blocks(namespace string) bool {
-	isSeparator := func(r rune) bool { return r != '-' && r != '*' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	isSeparator := func(r rune) bool {
+		return !strings.ContainsRune("-*", r) && !unicode.In(r, unicode.Letter, unicode.Digit)
+	}
 	return slices.ContainsFunc(strings.FieldsFunc(strings.ToLower(strings.Join(p.Blocked, ",")), isSeparator), func(pattern string) bool {
 		matches, _ := path.Match(pattern, namespace) // * is its only special character, so it is valid
 		return matches && pattern != "*"

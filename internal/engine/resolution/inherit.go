@@ -29,7 +29,8 @@ func Inherited(definition, run metav1.Object) (labels, annotations map[string]st
 		kind = crds.KindPipeline
 	}
 	for name, value := range validation.ValidAnnotations(kind, definition.GetAnnotations()) {
-		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) && !origin.Reads(name) && name != crds.AnnotationPipelineClaims {
+		isSetOnlyOnRuns := origin.Reads(name) || name == crds.AnnotationPipelineClaims
+		if _, exists := run.GetAnnotations()[name]; !exists && IsInheritable(name) && !isSetOnlyOnRuns {
 			annotations[name] = value
 		}
 	}

@@ -80,7 +80,8 @@ func (s *Scope) ReadPin(ctx context.Context, run types.UID, kind string, ref crd
 	switch {
 	case apierrors.IsNotFound(err), err == nil && request.Status.Data == "": // no copy exists, or its status has not been written yet
 		// A run without a link writes its separate copies in the order in which it reads them.
-		s.set.isNewRun = s.SharedPins != nil && !set.hasLink && kind == crds.KindTask && run == s.Run.GetUID()
+		isOwnTask := kind == crds.KindTask && run == s.Run.GetUID()
+		s.set.isNewRun = s.SharedPins != nil && !set.hasLink && isOwnTask
 		return nil, Outcome{}, nil
 	case err != nil:
 		return nil, Outcome{}, fmt.Errorf("get ResolutionRequest: %w", err)

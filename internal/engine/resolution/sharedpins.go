@@ -121,13 +121,15 @@ func (p *SharedPins) Store(ctx context.Context, run metav1.Object, owner metav1.
 }
 
 func isRejection(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err)
+	isUnacceptable := apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err)
+	return apierrors.IsForbidden(err) || isUnacceptable
 }
 
 // discardIncomplete deletes a run's link and set if they hold no pins. A quota may only have room for the separate pins.
 func (p *SharedPins) discardIncomplete(ctx context.Context, namespace string, run types.UID) error {
 	link, set, err := getLinkAndSet(ctx, p.api.GetRequest, namespace, run)
-	if err != nil || link == nil || set != nil && (set.Status.Data != "" || set.Name != setName(run)) {
+	isCompleteOrShared := set != nil && (set.Status.Data != "" || set.Name != setName(run))
+	if err != nil || link == nil || isCompleteOrShared {
 		return err
 	}
 	for _, request := range []*crds.ResolutionRequest{set, link} { // the set first, because a delayed write could still complete it

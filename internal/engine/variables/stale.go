@@ -9,7 +9,8 @@ import (
 
 // IsStaleParam reports whether name refers to a param, or to a key or an element of one, that v does not have.
 func (v Set) IsStaleParam(name string) bool {
-	return (strings.HasPrefix(name, "params.") || strings.HasPrefix(name, "params[")) && !hasNoExpandMarker(name) && !v.Known(name)
+	isParam := strings.HasPrefix(name, "params.") || strings.HasPrefix(name, "params[")
+	return isParam && !hasNoExpandMarker(name) && !v.Known(name)
 }
 
 // IsOutOfRange reports whether name selects an element beyond the end of an array.

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"millrace/internal/base/collect"
 	"millrace/test/simulation"
 	"millrace/test/util/golden"
 )
@@ -90,7 +91,7 @@ func TestEachMutationIsCaught(t *testing.T) {
 	built := time.Since(start)
 	queue := make(chan func(), len(mutations)+2)
 	for _, compare := range []bool{false, true} {
-		plans := distinctPlans(slices.DeleteFunc(slices.Clone(mutations), func(m Mutation) bool { return m.Compare != compare }))
+		plans := distinctPlans(collect.Filter(mutations, func(m Mutation) bool { return m.Compare == compare }))
 		queue <- func() { runControl(t, binary, simulation.Batch{Plans: plans, Compare: compare}) }
 	}
 	var caught atomic.Int64

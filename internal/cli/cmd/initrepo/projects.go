@@ -97,7 +97,7 @@ func (t *tree) foreignFinder() func(dir string) string {
 func projectsIn(d directory) (found []*project) {
 	for _, t := range tools() {
 		isTaken := slices.ContainsFunc(found, func(p *project) bool { return p.tool.language == t.language })
-		if !isTaken && d.has(t.markers...) && (t.selects == nil || t.selects(d)) {
+		if !isTaken && t.builds(d) {
 			found = append(found, &project{directory: d, tool: t})
 		}
 	}
@@ -157,4 +157,9 @@ func matchesGlobs(patterns []string, member string) (included bool) {
 		}
 	}
 	return included
+}
+
+// builds reports whether the directory is a project of this tool.
+func (t tool) builds(d directory) bool {
+	return d.has(t.markers...) && (t.selects == nil || t.selects(d))
 }

@@ -47,8 +47,10 @@ var partOfParent = regexp.MustCompile(`(?i)(^|/)(tests?|testing|requirements)(/|
 // isPythonProject rejects the files that only configure tools, and the requirements of a project's tests.
 func isPythonProject(d directory) bool {
 	file, err := readPyproject(d)
-	declaresProject := file.Project != nil || file.BuildSystem != nil || file.Groups != nil || file.Tool.Pytest != nil
-	if err != nil || declaresProject || d.has("setup.py") && !d.has("__init__.py") {
+	declaresPackage := file.Project != nil || file.BuildSystem != nil
+	declaresProject := declaresPackage || file.Groups != nil || file.Tool.Pytest != nil
+	hasSetupScript := d.has("setup.py") && !d.has("__init__.py") // in a package, it is an ordinary module
+	if err != nil || declaresProject || hasSetupScript {
 		return true
 	}
 	if d.path != "." && (partOfParent.MatchString(d.path) || !d.has("*requirements*.txt", "requirements/*.txt")) {
@@ -65,7 +67,8 @@ func uvWorkspace(d directory) (workspace directory, found bool) {
 		}
 		file, _ := readPyproject(above) // the commands report an error
 		members, dir := file.Tool.UV.Workspace, above.relative(d.path)
-		return above, above == d || members != nil && matchesGlobs(members.Members, dir) && !matchesGlobs(members.Exclude, dir)
+		isMember := members != nil && matchesGlobs(members.Members, dir) && !matchesGlobs(members.Exclude, dir)
+		return above, above == d || isMember
 	}
 	return d, false
 }
@@ -164,7 +167,7 @@ func pythonScript(p *project, run string, install ...string) script {
 	if searched := regexp.MustCompile(`[\w./*-]+`).FindAllString(testpaths, -1); searched != nil {
 		searched = append(searched, collect.Map(searched, func(dir string) string { return dir + "/**" })...)
 		// The project has declared where its tests are, so the task follows that.
-		skipped := slices.DeleteFunc(slices.Clone(p.tests), func(file string) bool { return !testFile.MatchString(file) || matchesGlobs(searched, file) })
+		skipped := collect.Filter(p.tests, func(file string) bool { return testFile.MatchString(file) && !matchesGlobs(searched, file) })
 		if len(skipped) > 0 {
 			s.note = "Some tests do not run: pytest's setting testpaths leaves out " +
 				collect.List(collect.Map(skipped, func(file string) string { return path.Join(p.path, file) }))
@@ -311,7 +314,8 @@ func ownRequirements(p *project, file pyproject) string {
 	}
 	extras := neededByTests(names)
 	hasSourceDir := slices.ContainsFunc(p.tree.files, func(name string) bool { return strings.HasPrefix(name, path.Join(p.path, "src")+"/") })
-	if file.BuildSystem != nil || p.has("setup.py") || file.Project != nil && hasSourceDir {
+	hasBuildBackend := file.BuildSystem != nil || p.has("setup.py")
+	if hasBuildBackend || file.Project != nil && hasSourceDir {
 		return " -e " + quote(strings.TrimSuffix(".["+strings.Join(extras, ",")+"]", "[]"))
 	}
 	if file.Project == nil {

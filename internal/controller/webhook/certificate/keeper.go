@@ -15,6 +15,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
+
+	"millrace/internal/base/collect"
 )
 
 // Secrets accesses Secrets in the controller's namespace. It must not read from a cache.
@@ -177,7 +179,7 @@ func (k *Keeper) applyPlan(ctx context.Context, s rotationState, p rotationPlan,
 		c.servingCert = s.certsInUse.servingCert
 	}
 	if p.pruneExpiredCAs {
-		c.trustedCAs = slices.DeleteFunc(slices.Clone(c.trustedCAs), func(cert *x509.Certificate) bool { return isExpired(cert, now, k.cfg) })
+		c.trustedCAs = collect.Filter(c.trustedCAs, func(cert *x509.Certificate) bool { return !isExpired(cert, now, k.cfg) })
 	}
 	if p.addCA {
 		if c.signingCA, err = newCA(now, k.cfg); err != nil {

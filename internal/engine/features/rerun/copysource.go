@@ -97,7 +97,8 @@ func storeSnapshot(p *planner.Planner, s *snapshot) planner.Plan {
 // keeps its artifact results, because Chains signs completed runs if it is installed later.
 func withSigningDisabled(p *planner.Planner, next planner.Plan) planner.Plan {
 	last := planner.CompletionActionIndex(next)
-	if last < 0 || p.DAG == nil || len(p.DAG.Earlier) == 0 || p.Run.Annotations[crds.AnnotationChainsSigned] != "" {
+	reusesTasks := p.DAG != nil && len(p.DAG.Earlier) > 0
+	if last < 0 || !reusesTasks || p.Run.Annotations[crds.AnnotationChainsSigned] != "" {
 		return next
 	}
 	disable := func() planner.Plan {

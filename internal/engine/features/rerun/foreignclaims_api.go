@@ -28,8 +28,8 @@ var templateClaimName = regexp.MustCompile(`-[0-9a-f]{10}$`)
 func markForeignClaims(ctx context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan bool, _ error) {
 	for _, v := range pod.Spec.Volumes {
 		claim := v.PersistentVolumeClaim
-		if claim == nil || claim.ReadOnly || !templateClaimName.MatchString(claim.ClaimName) || ownsClaim(p, claim.ClaimName) ||
-			!canWrite(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), v.Name) {
+		isForeign := claim != nil && templateClaimName.MatchString(claim.ClaimName) && !ownsClaim(p, claim.ClaimName)
+		if !isForeign || claim.ReadOnly || !canWrite(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), v.Name) {
 			continue
 		}
 		switch err := markClaim(ctx, p.API.Core(), p.Run, claim.ClaimName); {

@@ -102,8 +102,8 @@ func (q query) reusableTasksMayNameTheRun() bool {
 	}
 	raw, err := json.Marshal(given)
 	uses := func(variable string) bool { return strings.Contains(string(raw), "$("+variable+")") }
-	return err != nil || uses("context.pipelineRun.name") || uses("context.pipelineRun.uid") ||
-		uses("context.pipeline.name") && runinfo.PipelineName(q.Run) == q.Run.Name
+	usesRunName := uses("context.pipelineRun.name") || uses("context.pipeline.name") && runinfo.PipelineName(q.Run) == q.Run.Name
+	return err != nil || usesRunName || uses("context.pipelineRun.uid")
 }
 
 // add folds value into the named digest.

@@ -98,7 +98,8 @@ var commitHash = regexp.MustCompile(`[[:xdigit:]]{40}`)
 
 // identifiesCommit reports whether a key has a commit, and no variable that Millrace or another program has failed to replace.
 func identifiesCommit(key string) bool {
-	return commitHash.MatchString(key) && !expand.HasVariables(key) && !strings.Contains(key, "${") && !strings.Contains(key, "{{")
+	hasVariable := expand.HasVariables(key) || strings.Contains(key, "${") || strings.Contains(key, "{{")
+	return commitHash.MatchString(key) && !hasVariable
 }
 
 // reuseNothing makes the run execute every task, and records why. A later run can still continue it.

@@ -146,7 +146,8 @@ func (a shareClaim) String() string { return "add an owner to PVC " + a.Claim.Na
 
 func (a shareClaim) Perform(ctx context.Context, p *pipelinerun.Pass) (replan bool, err error) {
 	err = takeOver(ctx, p, a.Claim)
-	if err != nil && call.IsAnswer(err) && !apierrors.IsConflict(err) && !apierrors.IsUnauthorized(err) {
+	isTemporary := apierrors.IsConflict(err) || apierrors.IsUnauthorized(err)
+	if err != nil && call.IsAnswer(err) && !isTemporary {
 		notes.Get[*snapshot](p.Notes).Failure = failure.New(crds.PipelineRunReasonRerunUnavailable, "%s: cannot become an owner of PVC %q: %v",
 			crds.AnnotationRerunOf, a.Claim.Name, err)
 		return true, nil

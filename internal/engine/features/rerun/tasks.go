@@ -192,8 +192,8 @@ func withReusedTasks(b *runstatus.Builder, stored rerunplan.Plan, status crds.Pi
 	skipped := slices.Clip(status.SkippedTasks)
 	for _, t := range b.DAG.Tasks {
 		reused := stored.Reused[t.Name]
-		if len(reused) > 0 && t.Recorded && t.State != dag.Skipped &&
-			!slices.ContainsFunc(status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.PipelineTaskName == t.Name }) {
+		isReused := len(reused) > 0 && t.Recorded && t.State != dag.Skipped
+		if isReused && !slices.ContainsFunc(status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.PipelineTaskName == t.Name }) {
 			skipped = append(skipped, crds.SkippedTask{Name: t.Name, Reason: rerunplan.ReuseReason(reused)})
 		}
 	}

@@ -88,14 +88,17 @@ func ranNoCommand(pl *planner.Planner, s crds.TaskRunStatus) bool {
 	case pl.Pod == nil:
 		return s.PodName == ""
 	default:
-		return pl.OwnsPod() && pl.PodFromServer && status.StuckReason(pl.Pod) != "" && !status.PodStarted(pl.Pod) &&
-			s.TaskSpec != nil && len(s.TaskSpec.Sidecars) == 0
+		if !pl.OwnsPod() || !pl.PodFromServer {
+			return false
+		}
+		cannotStart := status.StuckReason(pl.Pod) != "" && !status.PodStarted(pl.Pod)
+		return cannotStart && s.TaskSpec != nil && len(s.TaskSpec.Sidecars) == 0
 	}
 }
 
 // writesOf returns the last step's report, after a line for each PVC that it does not cover.
 func writesOf(p *corev1.Pod, claims map[string]string) (lines []string) {
-	steps := slices.DeleteFunc(slices.Clone(p.Spec.Containers), func(c corev1.Container) bool { return !layout.IsStep(c.Name) })
+	steps := collect.Filter(p.Spec.Containers, func(c corev1.Container) bool { return layout.IsStep(c.Name) })
 	if len(claims) == 0 || len(steps) == 0 {
 		return nil
 	}
@@ -103,7 +106,8 @@ func writesOf(p *corev1.Pod, claims map[string]string) (lines []string) {
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		for _, m := range c.VolumeMounts {
 			switch claim := claims[m.Name]; {
-			case claim == "" || m.ReadOnly || c.Name == last.Name || c.Name == layout.ResultsSidecarName:
+			case claim == "" || m.ReadOnly: // the container cannot write to a PVC here
+			case c.Name == last.Name || c.Name == layout.ResultsSidecarName:
 			case strings.HasPrefix(c.Name, layout.SidecarPrefix):
 				lines = pod.AppendNew(lines, claim+" "+rerunplan.Unknown+" a sidecar can write to it")
 			case layout.IsStep(c.Name) && (m.SubPathExpr != "" || !slices.Equal(mountsBelow(c, m.MountPath), mountsBelow(last, m.MountPath))):

@@ -43,7 +43,8 @@ type noTektonObjects bool
 func observeTektonObjects(ctx context.Context, p *pipelinerun.Pass) (held bool, _ error) {
 	run := p.Run
 	// Only Tekton creates a child before it stores the pipeline. A stale cache can look the same, so this is checked only beside Tekton.
-	mayBeTektons := legacy.IsUnsubstituted(run) || run.Status.PipelineSpec == nil && len(p.Children) > 0 && run.Labels[crds.LabelEngine] != ""
+	hasEarlyChild := run.Status.PipelineSpec == nil && len(p.Children) > 0
+	mayBeTektons := legacy.IsUnsubstituted(run) || hasEarlyChild && run.Labels[crds.LabelEngine] != ""
 	if !mayBeTektons || run.IsDone() || bool(notes.Get[noTektonObjects](p.Kept)) {
 		return false, nil
 	}

@@ -80,7 +80,8 @@ func resolvesAgain(pl *taskplanner.Planner) bool {
 	for _, attempt := range pl.Run.Status.RetriesStatus {
 		recordedPod = recordedPod || attempt.PodName != ""
 	}
-	return !recordedPod || pl.Run.Spec.TaskSpec != nil && pl.Pod == nil && !pl.AttemptStarted() && !taskplanner.HoldsFailedAttempt(pl.Run)
+	isBetweenAttempts := pl.Pod == nil && !pl.AttemptStarted() && !taskplanner.HoldsFailedAttempt(pl.Run)
+	return !recordedPod || pl.Run.Spec.TaskSpec != nil && isBetweenAttempts
 }
 
 // tektonObjects holds the status annotations that name the PVCs and affinity assistants of a run that Tekton started.

@@ -122,7 +122,8 @@ func (c *checker) staleInParams(t *graph.Node, written *crds.PipelineTask) (foun
 			if uses == nil {
 				uses = c.usedParams(t)
 			}
-			return failsTaskIf(uses[p.Name] || uses[anyParam] || t.Matrix != nil && c.hasStaleMatrix(t))
+			isUsed := uses[p.Name] || uses[anyParam]
+			return failsTaskIf(isUsed || t.Matrix != nil && c.hasStaleMatrix(t))
 		})...)
 	}
 	return found

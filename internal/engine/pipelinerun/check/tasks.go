@@ -297,7 +297,8 @@ func (c *checker) referencedResultType(value crds.ParamValue) (_ crds.ParamType,
 	name, _ := reference.Whole(value.StringVal)
 	r, ok := reference.OfTask(name)
 	from := c.taskByName(r.Task)
-	if !ok || r.Kind != reference.Result || from == nil || !r.Whole && r.Name != expand.ResultName(r) {
+	isResult := ok && r.Kind == reference.Result && from != nil
+	if !isResult || !r.Whole && r.Name != expand.ResultName(r) {
 		return "", false
 	}
 	if from.Matrix != nil {

@@ -106,7 +106,9 @@ func (b *Builder) TaskRun(req Request) (_ *crds.TaskRun, err error) {
 	if _, ok := tr.Labels[defaulting.LabelManagedBy]; !ok { // set the default that admission would set
 		tr.Labels[defaulting.LabelManagedBy] = defaulting.Defaults{ManagedBy: b.config.ManagedByLabel}.Manager()
 	}
-	if ref := tr.Spec.TaskRef; ref != nil && ref.Name != "" && ref.Resolver == "" && len(content.IsLabelValue(ref.Name)) == 0 {
+	ref := tr.Spec.TaskRef
+	namesLocalTask := ref != nil && ref.Name != "" && ref.Resolver == ""
+	if namesLocalTask && len(content.IsLabelValue(ref.Name)) == 0 {
 		tr.Labels[crds.LabelTask] = ref.Name // as in admission, this saves the TaskRun reconciler a write
 	}
 	if b.config.Release != "" {
@@ -300,9 +302,12 @@ func (b *Builder) finish(req Request, child *metav1.ObjectMeta, spec any) {
 
 // isParentOnlyAnnotation matches annotations that children must not inherit, such as those of Tekton Chains.
 func isParentOnlyAnnotation(annotation string) bool {
-	return !resolution.IsInheritable(annotation) || crds.IsReservedAnnotation(annotation) ||
-		annotation == crds.AnnotationStatusMessage || annotation == crds.AnnotationReusableTasks || annotation == crds.AnnotationContinuedBy ||
-		annotation == crds.AnnotationSkipFinally
+	switch annotation {
+	case crds.AnnotationStatusMessage, crds.AnnotationReusableTasks, crds.AnnotationContinuedBy, crds.AnnotationSkipFinally:
+		return true
+	default:
+		return !resolution.IsInheritable(annotation) || crds.IsReservedAnnotation(annotation)
+	}
 }
 
 // RunSpec merges a task's entry in taskRunSpecs over taskRunTemplate, field by field.

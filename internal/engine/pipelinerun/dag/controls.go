@@ -26,7 +26,8 @@ func loadControls(d *DAG) {
 // FirstFailure returns the task that must make the run fail fast now, or nil. Call it after
 // Evaluate. A run that was cancelled or has timed out already cancels its children, for that reason.
 func FirstFailure(d *DAG) (first *Task) {
-	if !d.Controls.FailFast || d.FailedFirst != "" || d.Scope.Run.IsGracefullyCancelled() || d.Expired.Pipeline || d.Expired.Tasks {
+	cancelsChildren := d.Scope.Run.IsGracefullyCancelled() || d.Expired.Pipeline || d.Expired.Tasks
+	if !d.Controls.FailFast || d.FailedFirst != "" || cancelsChildren {
 		return nil
 	}
 	var firstVersion string
@@ -75,7 +76,9 @@ func (t *Task) firstFailedRun() int {
 // If so, and t needs a result that `from` did not produce, t is skipped instead of failing the run.
 func stoppedEarly(d *DAG, from, t *Task) bool {
 	cancelled := func(r Run) bool { return r.Child != nil && (r.Child.Cancelled || r.Child.SpecStatus != "") }
-	return from.isStartedMatrix() && from.unstarted() > 0 || d.FailedFirst != "" && d.FailedFirst != t.Name && slices.ContainsFunc(from.Runs, cancelled)
+	isPartialMatrix := from.isStartedMatrix() && from.unstarted() > 0
+	anotherFailedFirst := d.FailedFirst != "" && d.FailedFirst != t.Name
+	return isPartialMatrix || anotherFailedFirst && slices.ContainsFunc(from.Runs, cancelled)
 }
 
 // A Hold says how many children of a Ready task wait for a slot, and under which limit.
@@ -113,7 +116,8 @@ func freeSlots(d *DAG, t *Task) (free int, byMatrixLimit bool) {
 // The number is stored once, just before a matrix starts under a parallelism limit.
 func unstoredLimitedSize(d *DAG, t *Task) int {
 	limited := t.Matrix != nil && (d.Controls.MaxParallel > 0 || d.Controls.MatrixLimit(t.PipelineTask) > 0)
-	if !limited || t.State != Ready || t.size > 0 || !d.LoadReferencedResults(t) {
+	needsSize := limited && t.State == Ready && t.size <= 0
+	if !needsSize || !d.LoadReferencedResults(t) {
 		return 0
 	}
 	combinations, _ := d.Scope.Combinations(t.Node) // Start reports this error later

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/pipelinerun/failure"
@@ -130,7 +131,8 @@ func HasUnstartedCombinations(d *DAG) bool {
 
 // EndsEarly reports whether a failure, a timeout or a cancellation keeps tasks from starting.
 func (d *DAG) EndsEarly() bool {
-	return d.runIsStopping || d.Expired != runinfo.Expired{} || d.Scope.Run.IsCancelled() || runinfo.IsEndingGracefully(d.Scope.Run)
+	stoppedByUser := d.Scope.Run.IsCancelled() || runinfo.IsEndingGracefully(d.Scope.Run)
+	return d.runIsStopping || d.Expired != runinfo.Expired{} || stoppedByUser
 }
 
 // A CreateFunc plans the creation of one child. It returns false to postpone the child.
@@ -223,7 +225,7 @@ func (d *DAG) RecordAll() {
 // DropUncreated forgets the children that Start planned, if the run fails before creating them.
 func (d *DAG) DropUncreated() {
 	for _, t := range d.Tasks {
-		t.Runs = slices.DeleteFunc(slices.Clone(t.Runs), func(r Run) bool { return r.Child == nil })
+		t.Runs = collect.Filter(t.Runs, func(r Run) bool { return r.Child != nil })
 	}
 }
 

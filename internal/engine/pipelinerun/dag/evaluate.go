@@ -252,8 +252,8 @@ func (d *DAG) timeoutSkipReason(t *Task) crds.SkippingReason {
 func (d *DAG) handleUnresolvedRefs(t *Task, unresolved []reference.Task) {
 	first := unresolved[0]
 	from := d.Task(first.Task)
-	expected := t.Final || t.IgnoresFailure() || from != nil && (from.State == Skipped || stoppedEarly(d, from, t))
-	if expected {
+	producerCutShort := from != nil && (from.State == Skipped || stoppedEarly(d, from, t))
+	if t.Final || t.IgnoresFailure() || producerCutShort {
 		t.skip(crds.SkippingReasonMissingResults)
 		return
 	}

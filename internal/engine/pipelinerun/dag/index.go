@@ -75,8 +75,12 @@ func (x *Index) NewDAG() *DAG {
 }
 
 func (x *Index) isUpToDate(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) bool {
-	return x != nil && x.spec == spec && len(refs) == len(x.childRefs) && sharesBackingPrefix(refs, x.childRefs) &&
-		len(children) == len(x.children) && sharesBackingPrefix(children, x.children)
+	if x == nil || x.spec != spec {
+		return false
+	}
+	sameRefs := len(refs) == len(x.childRefs) && sharesBackingPrefix(refs, x.childRefs)
+	sameChildren := len(children) == len(x.children) && sharesBackingPrefix(children, x.children)
+	return sameRefs && sameChildren
 }
 
 // sharesBackingPrefix reports whether list extends prefix in the same backing array.
@@ -134,7 +138,10 @@ func newIndex(spec *crds.PipelineSpec, g *graph.Graph, refs []crds.ChildStatusRe
 
 // applyChanges applies new references and changed children. If it returns false, x must be rebuilt.
 func (x *Index) applyChanges(spec *crds.PipelineSpec, refs []crds.ChildStatusReference, children []*Child) bool {
-	if x == nil || x.hasDuplicateRef || x.spec != spec || !sharesBackingPrefix(refs, x.childRefs) || len(refs)-len(x.childRefs) > maxIncrementalChanges {
+	if x == nil || x.hasDuplicateRef || x.spec != spec {
+		return false
+	}
+	if fewAppended := sharesBackingPrefix(refs, x.childRefs) && len(refs)-len(x.childRefs) <= maxIncrementalChanges; !fewAppended {
 		return false
 	}
 	for ref := len(x.childRefs); ref < len(refs); ref++ {
@@ -208,8 +215,9 @@ func (x *Index) TakeResultsToPrefetch() []Run {
 	unfinished := func(i int) bool { return x.tasks[i].State != Succeeded }
 	usesResult := func(r reference.Task) bool { return r.Kind == reference.Result && r.Task == from.Name }
 	for i := range x.tasks {
-		if t := &x.tasks[i]; !t.Recorded && slices.Contains(t.Needs, at) && !slices.ContainsFunc(t.Needs, unfinished) &&
-			(slices.ContainsFunc(t.Refs, usesResult) || slices.ContainsFunc(t.WhenRefs, usesResult)) {
+		t := &x.tasks[i]
+		startsNext := !t.Recorded && slices.Contains(t.Needs, at) && !slices.ContainsFunc(t.Needs, unfinished)
+		if startsNext && (slices.ContainsFunc(t.Refs, usesResult) || slices.ContainsFunc(t.WhenRefs, usesResult)) {
 			return from.Runs
 		}
 	}

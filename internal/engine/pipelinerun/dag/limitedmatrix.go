@@ -130,7 +130,9 @@ func (m limitedMatrix) addCombinations(free int, create CreateFunc) *failure.Fai
 	vars := d.Scope.ForTask(t.Node)
 	for _, c := range combinations {
 		at, exists := position[c.childName]
-		if exists && t.Runs[at].alreadyInStatus || !exists && free == 0 {
+		isListed := exists && t.Runs[at].alreadyInStatus
+		lacksSlot := !exists && free == 0
+		if isListed || lacksSlot {
 			continue
 		}
 		ref := t.childReference(t.Kind(), c.childName)

@@ -101,7 +101,8 @@ func (u unrecordedChildren) forTask(t *Task, d *DAG) []*Child {
 	if len(found) == 0 && !t.Recorded && t.DynamicMatrix {
 		found = u.findByGeneratedNames(t, d.ChildNames(t, 1)) // the matrix size is unknown, and a matrix of one combination has no index in its child's name
 	}
-	if t.Recorded || t.State == Skipped || n == 1 && len(found) > 0 {
+	foundOnlyChild := n == 1 && len(found) > 0
+	if t.Recorded || t.State == Skipped || foundOnlyChild {
 		return found
 	}
 	for _, c := range labelled {

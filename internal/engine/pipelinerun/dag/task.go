@@ -124,6 +124,9 @@ type Run struct {
 	alreadyInStatus bool   // the reference needs no write: it is already in the status, or names a child of an earlier run
 }
 
+// IsJustCreated reports whether the child is known only from the request that created it, so that its UID is unknown.
+func (r Run) IsJustCreated() bool { return r.Child != nil && r.Child.UID == "" }
+
 // Kind returns the kind of the task's children.
 func (t *Task) Kind() string {
 	switch {
@@ -179,10 +182,15 @@ func (t *Task) stateFromRuns() State {
 			worst = state
 		}
 	}
-	if worst == Cancelled && t.failingFast && (t.firstFailedRun() >= 0 || t.Rejection != nil && !t.IgnoresFailure()) {
+	if worst == Cancelled && t.failingFast && t.hasFailedCombination() {
 		return Failed
 	}
 	return worst
+}
+
+// hasFailedCombination reports whether a child failed by itself or could not be created, and the run does not ignore that.
+func (t *Task) hasFailedCombination() bool {
+	return t.firstFailedRun() >= 0 || t.Rejection != nil && !t.IgnoresFailure()
 }
 
 func (t *Task) stateFromChild(c *Child) State {
@@ -213,13 +221,18 @@ func (t *Task) failedState() State {
 // the timeout by its skip reason, such as SkippingReasonTasksTimedOut.
 func (t *Task) cutShortBy(timeout crds.SkippingReason) bool {
 	return t.SkipReason == timeout || slices.ContainsFunc(t.Runs, func(r Run) bool {
-		return r.Child != nil && r.Child.TimedOut && (!r.Child.Done() || r.Child.WasCancelled()) // otherwise its steps had ended by themselves
+		if r.Child == nil {
+			return false
+		}
+		endedByItself := r.Child.Done() && !r.Child.WasCancelled()
+		return r.Child.TimedOut && !endedByItself
 	})
 }
 
 // stopsRun reports whether the task has failed in a way that lets only finally tasks start.
 func (t *Task) stopsRun() bool {
-	return (t.State.Unsuccessful() && !t.IgnoresFailure() || t.State == Invalid) && !t.Final
+	failsRun := t.State.Unsuccessful() && !t.IgnoresFailure() || t.State == Invalid
+	return failsRun && !t.Final
 }
 
 func (t *Task) skip(reason crds.SkippingReason) {

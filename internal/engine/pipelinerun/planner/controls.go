@@ -46,8 +46,8 @@ func (p *Planner) afterStatusWrite(actions []Action) []Action {
 // must cancel it. If the run ends early, finally tasks must wait for that child instead of treating its task as skipped.
 func (p *Planner) lookUpAllChildren(plan Plan) Plan {
 	mayHaveUnknownChild := func(t *dag.Task) bool { return !t.Final && (!t.Recorded || t.Matrix != nil) }
-	needsAll := p.DAG.FailedFirst != "" ||
-		plan.createsChild() && (p.DAG.Controls.HasLimits() || p.DAG.EndsEarly() && slices.ContainsFunc(p.DAG.Tasks, mayHaveUnknownChild))
+	countsChildren := p.DAG.Controls.HasLimits() || p.DAG.EndsEarly() && slices.ContainsFunc(p.DAG.Tasks, mayHaveUnknownChild)
+	needsAll := p.DAG.FailedFirst != "" || plan.createsChild() && countsChildren
 	if p.AllChildrenKnown || !needsAll {
 		return Plan{}
 	}

@@ -36,7 +36,8 @@ func customTaskGraceLeft(run *crds.PipelineRun, now time.Time) (left time.Durati
 // unstoredCustomTaskDeadline returns the status annotation that starts the grace period, or nil if none is due.
 func unstoredCustomTaskDeadline(d *dag.DAG, children []*dag.Child, now time.Time) map[string]string {
 	_, started := customTaskGraceLeft(d.Scope.Run, now)
-	if started || d.FailedFirst == "" && !d.Scope.Run.IsGracefullyCancelled() || !slices.ContainsFunc(children, isStoppingCustomRun) {
+	cancelsTasks := d.FailedFirst != "" || d.Scope.Run.IsGracefullyCancelled()
+	if started || !cancelsTasks || !slices.ContainsFunc(children, isStoppingCustomRun) {
 		return nil
 	}
 	return map[string]string{crds.StatusCustomTaskDeadline: now.Add(customTaskGracePeriod).UTC().Format(time.RFC3339)}

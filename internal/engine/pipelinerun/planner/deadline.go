@@ -71,6 +71,8 @@ func (p *Planner) applyDeadlines() (_ Plan, ok bool) {
 
 // mayHaveFinished reports whether a running child may yet report that its steps finished in time. A custom task has no steps.
 func (p *Planner) mayHaveFinished(t *dag.Task, c *dag.Child) bool {
-	endsAnyway := c.Cancelled && !c.TimedOut || c.Deleting || !t.Final && p.Run.IsGracefullyCancelled()
+	cancelledEarlier := c.Cancelled && !c.TimedOut
+	cancelledWithRun := !t.Final && p.Run.IsGracefullyCancelled()
+	endsAnyway := cancelledEarlier || cancelledWithRun || c.Deleting
 	return c.Kind != crds.KindCustomRun && !endsAnyway
 }

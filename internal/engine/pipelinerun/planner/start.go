@@ -196,7 +196,8 @@ func pipelineUnavailableFailure(run *crds.PipelineRun, format string, args ...an
 // runProvenance returns the controller's settings and the source of a remote Pipeline.
 func runProvenance(o *Observation, config *Config) *crds.Provenance {
 	ref := o.Run.Spec.PipelineRef
-	if ref == nil || ref.Resolver == "" || o.Pipeline == nil || config.OmitRefSource {
+	isResolved := ref != nil && ref.Resolver != "" && o.Pipeline != nil
+	if !isResolved || config.OmitRefSource {
 		return config.Provenance
 	}
 	return resolution.Provenance(config.Provenance, o.Lookup.Source, crds.KindPipeline, o.Pipeline, o.Pipeline.Spec)
@@ -275,7 +276,8 @@ func (p *Planner) AwaitResolver(reason crds.PipelineRunReason, subject string, p
 func (p *Planner) storeDefinitionActions() []Action {
 	var actions []Action
 	// If the controller crashes before the run starts, the stored Pipeline still matches the stored Tasks. A nested run's parent stores its Pipeline.
-	if ref, doc := runinfo.PipelineRef(p.Run), p.Lookup.Document; ref != nil && !runinfo.IsNested(p.Run) && doc != nil && !p.Lookup.Pinned {
+	ref, doc := runinfo.PipelineRef(p.Run), p.Lookup.Document
+	if needsPin := doc != nil && !p.Lookup.Pinned; needsPin && ref != nil && !runinfo.IsNested(p.Run) {
 		actions = append(actions, StoreDefinition(p.Run, ref.ResolverRef, *doc, p.Now)) // not shared, because it often changes with each commit
 	}
 	var pins []resolution.Pin

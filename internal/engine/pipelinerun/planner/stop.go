@@ -23,13 +23,15 @@ const (
 // skipsFinally reports whether a run of Pipelines-as-Code was cancelled without its finally tasks; see crds.AnnotationSkipFinally.
 func skipsFinally(run *crds.PipelineRun) bool {
 	value := run.Annotations[crds.AnnotationSkipFinally]
-	return run.IsGracefullyCancelled() && value != "" && (value == string(run.UID) || value == crds.SkipFinallyOfNewRun && !run.HasStarted())
+	namesRun := value == string(run.UID) || value == crds.SkipFinallyOfNewRun && !run.HasStarted()
+	return run.IsGracefullyCancelled() && value != "" && namesRun
 }
 
 // stopChildActions plans to stop a child, unless it is done or already stopping. A nested run that
 // is stopping gracefully is updated if specStatus would stop it sooner.
 func stopChildActions(c *dag.Child, specStatus crds.PipelineRunSpecStatus, message string) []Action {
-	if c == nil || c.Done() || c.Cancelled || c.Deleting {
+	isRunning := c != nil && !c.Done()
+	if !isRunning || c.Cancelled || c.Deleting {
 		return nil
 	}
 	a := CancelChild{Kind: c.Kind, Name: c.Name, UID: c.UID, Version: c.Version, Message: c.Kind + strings.TrimPrefix(message, crds.KindTaskRun)}
@@ -85,7 +87,7 @@ func cancelStoppedTasks(d *dag.DAG) (plan Plan) {
 				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelled, messageTimedOut)...)
 			case !t.Final && run.IsGracefullyCancelled():
 				actions = append(actions, stopChildActions(r.Child, run.Spec.Status, messageCancelled)...)
-			case !t.Final && d.FailedFirst != "" && r.Child != nil && r.Child.UID == "": // just created, so it cannot be cancelled yet
+			case !t.Final && d.FailedFirst != "" && r.IsJustCreated(): // it cannot be cancelled yet
 				plan.Requeue = time.Millisecond
 			case !t.Final && d.FailedFirst != "":
 				actions = append(actions, stopChildActions(r.Child, crds.PipelineRunSpecStatusCancelledRunFinally, siblingFailedMessage(d.FailedFirst))...)

@@ -81,7 +81,9 @@ func mayCollide(t *crds.PipelineTask, entry string, other *crds.PipelineTask) bo
 	suffix, extendsOther := strings.CutPrefix(name, other.Name+"-")
 	if !extendsOther {
 		least, _ := combinationRange(other.Matrix)
-		return name == other.Name && least <= 1 || RunsPipeline(t) && strings.HasPrefix(other.Name+"-", name+"-")
+		clashesWithChild := name == other.Name && least <= 1
+		mayClashWithGrandchild := RunsPipeline(t) && strings.HasPrefix(other.Name+"-", name+"-")
+		return clashesWithChild || mayClashWithGrandchild
 	}
 	others := EntryNames(other.Matrix)
 	if RunsPipeline(t) && slices.ContainsFunc(others, func(e string) bool { return strings.HasPrefix(e, suffix+"-") }) {

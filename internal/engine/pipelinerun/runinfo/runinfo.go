@@ -138,12 +138,14 @@ func PipelineKey(ref *crds.PipelineRef, namespace string) (types.NamespacedName,
 // NestedPipelineKey returns the Pipeline that a task names, if it is known when the run starts.
 func NestedPipelineKey(t *crds.PipelineTask, namespace string) (types.NamespacedName, bool) {
 	key, err := PipelineKey(t.PipelineRef, namespace)
-	return key, err == nil && key.Name != "" && !expand.HasVariables(key.String()) && t.PipelineRef.Resolver == ""
+	isLiteralName := err == nil && key.Name != "" && !expand.HasVariables(key.String())
+	return key, isLiteralName && t.PipelineRef.Resolver == ""
 }
 
 // LocalTaskName returns the Task that t names without a resolver or variables, or "".
 func LocalTaskName(t *crds.PipelineTask) string {
-	if t.TaskRef == nil || IsCustomTask(t) || t.TaskRef.Resolver != "" || expand.HasVariables(t.TaskRef.Name) {
+	isLocal := t.TaskRef != nil && !IsCustomTask(t) && t.TaskRef.Resolver == ""
+	if !isLocal || expand.HasVariables(t.TaskRef.Name) {
 		return ""
 	}
 	return t.TaskRef.Name
@@ -158,7 +160,11 @@ func IsCustomTask(t *crds.PipelineTask) bool {
 		return t.TaskSpec.IsCustom()
 	}
 	ref := t.TaskRef
-	return ref != nil && ref.APIVersion != "" && ref.Kind != "" && (ref.Kind != crds.KindTask || !strings.HasPrefix(ref.APIVersion, crds.Group+"/"))
+	if ref == nil || ref.APIVersion == "" || ref.Kind == "" {
+		return false
+	}
+	isTektonTask := ref.Kind == crds.KindTask && strings.HasPrefix(ref.APIVersion, crds.Group+"/")
+	return !isTektonTask
 }
 
 // WorkspaceName returns the pipeline workspace that a task's binding refers to.

@@ -73,7 +73,10 @@ func (t Timeouts) HasPassed(status *crds.PipelineRunStatus, final bool, now time
 		now = start.Time
 	}
 	expired := t.Expired(status, now)
-	return expired.Pipeline || final && expired.Finally || !final && expired.Tasks
+	if final {
+		return expired.Pipeline || expired.Finally
+	}
+	return expired.Pipeline || expired.Tasks
 }
 
 // UntilNext returns the time until the next timeout expires, or zero if none will.

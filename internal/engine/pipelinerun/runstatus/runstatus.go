@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/describe"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -211,7 +212,7 @@ func (b *Builder) pipelineResults() (results []crds.PipelineRunResult, _ *failur
 		if !b.DAG.LoadResults(refs) {
 			continue
 		}
-		if unresolved := slices.DeleteFunc(slices.Clone(refs), func(r reference.Task) bool { return vars.Known(r.Name) }); len(unresolved) > 0 {
+		if unresolved := collect.Filter(refs, func(r reference.Task) bool { return !vars.Known(r.Name) }); len(unresolved) > 0 {
 			if slices.ContainsFunc(unresolved, b.isMissingResultAnError) {
 				missing = append(missing, declared.Name)
 			}
@@ -236,5 +237,9 @@ func (b *Builder) pipelineResults() (results []crds.PipelineRunResult, _ *failur
 // the result is missing because its task failed or was skipped, or because its step was skipped.
 func (b *Builder) isMissingResultAnError(r reference.Task) bool {
 	from := b.DAG.Task(r.Task)
-	return from == nil || from.State == dag.Succeeded && !b.DAG.IsFromSkippedStep(r) || !b.DAG.IsResultMissing(r)
+	if from == nil {
+		return true
+	}
+	shouldHaveEmitted := from.State == dag.Succeeded && !b.DAG.IsFromSkippedStep(r)
+	return shouldHaveEmitted || !b.DAG.IsResultMissing(r)
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/network/egress"
 )
 
@@ -138,7 +139,7 @@ func (k hostKeys) algorithms() (names []string) {
 // withoutAlgorithmsOf returns a copy of algorithms without those for key's type, so that the server must present a key of another type.
 func withoutAlgorithmsOf(key ssh.PublicKey, algorithms []string) []string {
 	keyType := strings.NewReplacer(ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSA, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA)
-	return slices.DeleteFunc(slices.Clone(algorithms), func(name string) bool { return keyType.Replace(name) == key.Type() })
+	return collect.Filter(algorithms, func(name string) bool { return keyType.Replace(name) != key.Type() })
 }
 
 // check returns an error unless known_hosts lists key, or key is a valid certificate from a CA that known_hosts lists.
