@@ -46,6 +46,8 @@ func goCommands(p *project) (script, error) {
 	// With -failfast, the log ends with the failure. Only -v tells a skipped test from one that passed. Go caches results with both flags.
 	const test = "go test -failfast -v "
 	s := script{test: test + "./...", ran: `\bPASS: .* \([0-9.]+s\)$`, noise: `^ *(=== |--- PASS: |PASS$|FAIL$)`}
+	// A test passes even if all of its subtests skip, so only a test without subtests counts.
+	s.withoutSkipped = `awk '!index($0, ": " name "/") { print last } { last = $0; name = $3 } END { print last }'`
 	if !p.has("go.work") {
 		if slices.ContainsFunc(p.andParents(), func(d directory) bool { return d.has("go.work") }) {
 			s.setup = []string{"export GOWORK=off # go.work does not list this module"}

@@ -114,7 +114,7 @@ func mavenCommands(p *project) (script, error) {
 	return script{
 		setup: []string{`export MAVEN_CONFIG= MAVEN_OPTS="-Duser.home=$HOME $MAVEN_OPTS" # the image expects root`},
 		test:  maven + " --batch-mode --no-transfer-progress -Dmaven.test.failure.ignore=false verify",
-		ran:   `Tests run: [1-9]`, skipped: `Tests run: ([0-9]+),.* Skipped: \1\b`,
+		ran:   `Tests run: [1-9]`, withoutSkipped: withoutLines(`Tests run: ([0-9]+),.* Skipped: \1\b`),
 	}, nil
 }
 
@@ -124,6 +124,6 @@ func gradleCommands(p *project) (script, error) {
 	return script{
 		setup: []string{`export GRADLE_USER_HOME=${GRADLE_USER_HOME:-~/.gradle} # Java ignores HOME`, gradle + " --no-daemon check"},
 		test:  `find . -path '*/test-results/*.xml' -exec grep -ho '<testsuite .* errors="[0-9]*"' {} +`,
-		ran:   ` tests="[1-9]`, skipped: ` tests=("[0-9]+") skipped=\1`,
+		ran:   ` tests="[1-9]`, withoutSkipped: withoutLines(` tests=("[0-9]+") skipped=\1`),
 	}, nil
 }

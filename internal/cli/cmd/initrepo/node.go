@@ -107,7 +107,7 @@ func nodeScript(p *project, workspace workspaceCommands, install ...string) (scr
 	if err != nil {
 		return script{}, err
 	}
-	s := script{test: p.tool.name + " test", ran: nodeTestRan, skipped: `\bok [0-9].* # SKIP`}
+	s := script{test: p.tool.name + " test", ran: nodeTestRan, withoutSkipped: withoutLines(`\bok [0-9].* # SKIP`)}
 	if len(workspacePatterns(p.directory)) > 0 {
 		s.packages = workspace.list
 	}
@@ -122,7 +122,9 @@ func nodeScript(p *project, workspace workspaceCommands, install ...string) (scr
 	}
 	s.setup = slices.Concat(install, p.prepareMembers(workspace.build, manifest, unscripted))
 	if len(unscripted) > 0 {
-		s.note = fmt.Sprintf(`There are tests, but no script "test", for %s. Check that the script in %s runs them.`, collect.List(unscripted), p)
+		s.note = fmt.Sprintf(`There are tests, but no script "test", for %s. The task fails unless the script in %s prints their paths.`,
+			collect.List(unscripted), p)
+		s.unscripted = collect.Map(unscripted, func(file string) string { return p.relative(path.Dir(file)) })
 	}
 	return s, nil
 }

@@ -174,6 +174,9 @@ func (p *project) task() task {
 	return t
 }
 
+// withoutLines returns a command that prints its file without the lines that match an extended regular expression.
+func withoutLines(pattern string) string { return "grep -aEv " + quote(pattern) }
+
 // testCommands run the tests, and fail unless the output shows one that ran.
 func (s script) testCommands() []string {
 	if s.ran == "" {
@@ -183,13 +186,16 @@ func (s script) testCommands() []string {
 	if s.noise != "" {
 		run += " | grep --line-buffered -aEv " + quote(s.noise)
 	}
-	if s.skipped != "" { // with -q, the second grep could end the first with SIGPIPE
-		search = "grep -aEv " + quote(s.skipped) + " ~/log | grep -aE " + quote(s.ran) + " >/dev/null"
+	if s.withoutSkipped != "" { // with -q, grep could end that command with SIGPIPE
+		search = s.withoutSkipped + " ~/log | grep -aE " + quote(s.ran) + " >/dev/null"
 	}
 	if s.packages == "" {
 		return []string{run, search + " || { echo 'The log shows no test that ran.'; exit 1; }"}
 	}
-	return []string{
+	if len(s.unscripted) > 0 {
+		run += " | tee -a ~/logs"
+	}
+	commands := []string{
 		s.packages + ` | while read -r dir; do (`,
 		`  cd "$dir"`,
 		`  case $(node -p 'require("./package.json").scripts?.test') in undefined | *'no test specified'*'exit 0'*) exit 0 ;; esac`,
@@ -198,6 +204,11 @@ func (s script) testCommands() []string {
 		`) done`,
 		`[ -e ~/log ] || { echo "No package has a script 'test'."; exit 1; }`,
 	}
+	for _, dir := range s.unscripted {
+		advice := "The log shows no test in " + dir + ". Give it a script named test. If another script runs its tests, delete this line in " + target + "."
+		commands = append(commands, "grep -aqF -e "+quote(dir+"/")+" ~/logs || { echo "+quote(advice)+"; exit 1; }")
+	}
+	return commands
 }
 
 // scriptTask runs test.sh with the program that its first line names. Without such a line, the first failed command ends it.

@@ -100,6 +100,18 @@ func TestGoTaskUsesTheTestCache(t *testing.T) {
 	require.Equal(t, []bool{passed, strings.Contains(out, "TestA")}, []bool{true, false})
 }
 
+func TestGoTaskCountsOnlySubtestsThatRun(t *testing.T) {
+	t.Parallel()
+	test := func(middle string) string {
+		return `package p; import "testing"; func skip(t *testing.T) { t.Skip() }
+			func TestA(t *testing.T) { t.Run("a", skip); t.Run("b", func(t *testing.T) { ` + middle + ` }); t.Run("c", skip) }`
+	}
+	sample{
+		files:   files{"go.mod": "module app\ngo 1.24", "a_test.go": test("if GOOD != 1 { t.Fail() }")},
+		failing: map[string]files{noTestRan: {"a_test.go": test(`t.Run("nested", skip)`)}},
+	}.check(t, "GOCACHE="+strings.TrimSpace(filetest.Shell(t, ".", "go env GOCACHE")), "GOTELEMETRY=off", "GOPROXY=off")
+}
+
 const nodeTest = "require('node:test')('a', () => require('node:assert').equal(GOOD, 1))"
 
 func nodeWorkspace(rootFields string) sample {
@@ -142,6 +154,20 @@ func TestNpmWorkspaceNeedsNoScriptInItsRoot(t *testing.T) {
 			"p/a/package.json": nodeTestScript, "p/a/a.test.js": nodeTest,
 		},
 		failing: map[string]files{"No package has a script": {"p/a/package.json": `{"directories": {"test": "test"}}`}},
+	}.check(t, "npm_config_offline=true", "npm_config_audit=false", "npm_config_update_notifier=false")
+}
+
+func TestNpmTaskFailsUnlessTheRootRunsAMemberWithoutAScript(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("npm"); err != nil {
+		t.Skip("install Node.js")
+	}
+	root := func(pattern string) string {
+		return `{"workspaces": ["p/*"], "scripts": {"test": "for file in ` + pattern + `; do echo $file; node --test $file || exit; done"}}`
+	}
+	sample{
+		files:   files{"package.json": root("*.test.js p/*/*.test.js"), "a.test.js": nodeTest, "p/a/package.json": `{"name": "a"}`, "p/a/a.test.js": nodeTest},
+		failing: map[string]files{"The log shows no test in p/a.": {"package.json": root("*.test.js")}},
 	}.check(t, "npm_config_offline=true", "npm_config_audit=false", "npm_config_update_notifier=false")
 }
 

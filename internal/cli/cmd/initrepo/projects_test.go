@@ -79,7 +79,7 @@ func TestEachProjectGetsATaskOrANote(t *testing.T) {
 		},
 		"a member that the root may test": {
 			files{"package.json": `{"workspaces": ["b"], "scripts": {"test": "jest"}}`, "b/package.json": "{}", "b/b.test.js": ""},
-			"test", []string{"for b/package.json. Check that the script in the root runs them."},
+			"test", []string{"for b/package.json. The task fails unless the script in the root prints their paths."},
 		},
 		"pnpm": {
 			files{"pnpm-workspace.yaml": "packages: ['p/**']", "pnpm-lock.yaml": "lockfileVersion: '6.0'", "p/a/b/package.json": nodeTestScript},

@@ -32,13 +32,15 @@ type script struct {
 	// ran is an extended regular expression, which a line of the output of test matches if a test has run.
 	// It is empty if test itself fails without tests.
 	ran string
-	// skipped matches the lines that match ran although each of their tests was skipped. It may be empty.
-	skipped string
+	// withoutSkipped is a command that prints its file without the lines that match ran although no test ran. It may be empty.
+	withoutSkipped string
 	// noise matches the lines of output that only ran needs, and that the step's log leaves out. It may be empty.
 	noise string
 	// packages is a command that prints the directories of a workspace. If it is set, test runs in each that has the script "test".
 	packages string
-	note     string // what the user should check
+	// unscripted lists the directories of a workspace that have tests but no script "test". The output of another script must name each.
+	unscripted []string
+	note       string // what the user should check
 }
 
 // tools returns the table of tools. Within a language, the first row that fits a directory wins.
