@@ -1,15 +1,14 @@
 package fastjson
 
 import (
-	"cmp"
 	"encoding/json"
 	"reflect"
-	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/base/jsonfields"
 )
 
 // A plan says how to decode one Go type.
@@ -78,7 +77,7 @@ func (all planner) plan(t reflect.Type) *plan {
 	case asPointer, asSlice, asMap:
 		p.element = all.plan(t.Elem())
 	case asStruct:
-		if p.fields = map[string]field{}; !all.addFields(p.fields, t, nil) {
+		if p.fields = all.fields(t); p.fields == nil {
 			p.method = unsupported
 		}
 	default:
@@ -133,32 +132,15 @@ func hasTrustedMethod(t reflect.Type) bool {
 	return known && reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]())
 }
 
-var ordinaryTag = regexp.MustCompile(`^([a-zA-Z][\w-]*)?(,omitempty|,omitzero|,inline)*$`)
-
-// addFields adds the fields of the struct t, with those of its embedded structs. It returns false for an unusual
-// field, and if two fields have the same name.
-func (all planner) addFields(fields map[string]field, t reflect.Type, parent []int) bool {
-	for f := range t.Fields() {
-		tag := f.Tag.Get("json")
-		if tag == "-" {
-			continue
-		}
-		if !f.IsExported() || !ordinaryTag.MatchString(tag) {
-			return false
-		}
-		index := slices.Concat(parent, f.Index)
-		name, _, _ := strings.Cut(tag, ",")
-		if f.Anonymous && name == "" {
-			if methodFor(f.Type) != asStruct || !all.addFields(fields, f.Type, index) {
-				return false
-			}
-			continue
-		}
-		name = cmp.Or(name, f.Name)
-		if _, taken := fields[name]; taken || len(fields) == maxFields {
-			return false
-		}
-		fields[name] = field{number: len(fields), index: index, plan: all.plan(f.Type)}
+// fields returns the fields of the struct t by their JSON names, or nil if the fast decoder cannot fill them.
+func (all planner) fields(t reflect.Type) map[string]field {
+	declared, ok := jsonfields.Of(t, DecodesItself)
+	if !ok || len(declared) > maxFields {
+		return nil
 	}
-	return true
+	fields := make(map[string]field, len(declared))
+	for number, f := range declared {
+		fields[f.Name] = field{number: number, index: f.Index, plan: all.plan(f.Type)}
+	}
+	return fields
 }

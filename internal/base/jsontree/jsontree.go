@@ -36,8 +36,8 @@ func encode(v reflect.Value) (tree any, err error) {
 		object := map[string]any{}
 		for i := 0; i < len(l.fields) && err == nil; i++ {
 			f := &l.fields[i]
-			if value := v.FieldByIndex(f.index); !f.omits(value) {
-				object[f.name], err = encode(value)
+			if value := v.FieldByIndex(f.Index); !omits(f, value) {
+				object[f.Name], err = encode(value)
 			}
 		}
 		return object, err
@@ -86,8 +86,8 @@ func mayContain(v reflect.Value, substr string) (found bool) {
 		}
 	case reflect.Struct:
 		for i := 0; i < len(l.fields) && !found; i++ {
-			value := v.FieldByIndex(l.fields[i].index)
-			found = !l.fields[i].omits(value) && mayContain(value, substr)
+			value := v.FieldByIndex(l.fields[i].Index)
+			found = !omits(&l.fields[i], value) && mayContain(value, substr)
 		}
 	default:
 		raw, err := marshal(v)

@@ -4,23 +4,16 @@ import (
 	"encoding"
 	"encoding/json"
 	"reflect"
-	"regexp"
-	"slices"
-	"strings"
 	"sync"
+
+	"millrace/internal/base/jsonfields"
 )
 
 // A layout describes how a type maps to JSON.
 type layout struct {
-	kind   reflect.Kind // reflect.Invalid if the type must be converted by encoding/json
-	fields []field      // includes the fields of embedded structs
+	kind   reflect.Kind       // reflect.Invalid if the type must be converted by encoding/json
+	fields []jsonfields.Field // includes the fields of embedded structs
 	byName map[string][]int
-}
-
-type field struct {
-	name                string
-	index               []int
-	omitEmpty, omitZero bool
 }
 
 var layouts sync.Map //nolint:gochecknoglobals // memoizes layoutOf, a pure function
@@ -31,7 +24,7 @@ func layoutOf(t reflect.Type) *layout {
 		return l
 	}
 	l := &layout{kind: t.Kind(), byName: map[string][]int{}}
-	if hasOwnEncoding(t) || l.kind == reflect.Struct && !l.addFields(t, nil) {
+	if hasOwnEncoding(t) || l.kind == reflect.Struct && !l.addFields(t) {
 		l = &layout{}
 	}
 	layouts.Store(t, l)
@@ -47,30 +40,16 @@ func hasOwnEncoding(t reflect.Type) bool {
 	}
 }
 
-var ordinaryTag = regexp.MustCompile(`^[a-zA-Z][\w-]*(,omitempty|,omitzero)*$`)
-
-// addFields adds the fields of the struct type t to l. If t is embedded, the argument parent is its index path in the outermost struct.
-// addFields returns false if a field needs one of encoding/json's less common rules, such as those for duplicate names.
-func (l *layout) addFields(t reflect.Type, parent []int) bool {
-	for f := range t.Fields() {
-		tag, index := f.Tag.Get("json"), slices.Concat(parent, f.Index)
-		name, options, _ := strings.Cut(tag, ",")
-		omitZero := strings.Contains(options, "omitzero")
-		switch {
-		case tag == "-":
-		case !f.IsExported():
+// addFields adds the fields of the struct type t to l. It returns false if one of them needs encoding/json.
+func (l *layout) addFields(t reflect.Type) (ok bool) {
+	l.fields, ok = jsonfields.Of(t, hasOwnEncoding)
+	for _, f := range l.fields {
+		if f.OmitZero && definesZero(f.Type) {
 			return false
-		case f.Anonymous && name == "" && f.Type.Kind() == reflect.Struct:
-			if !l.addFields(f.Type, index) {
-				return false
-			}
-		case !ordinaryTag.MatchString(tag), l.byName[name] != nil, omitZero && definesZero(f.Type):
-			return false
-		default:
-			l.fields, l.byName[name] = append(l.fields, field{name, index, strings.Contains(options, "omitempty"), omitZero}), index
 		}
+		l.byName[f.Name] = f.Index
 	}
-	return true
+	return ok
 }
 
 func definesZero(t reflect.Type) bool {
@@ -78,13 +57,13 @@ func definesZero(t reflect.Type) bool {
 	return t.Implements(zeroer) || reflect.PointerTo(t).Implements(zeroer)
 }
 
-func (f *field) omits(v reflect.Value) bool {
+func omits(f *jsonfields.Field, v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.String, reflect.Slice, reflect.Map, reflect.Array:
-		return f.omitEmpty && v.Len() == 0 || f.omitZero && v.IsZero()
+		return f.OmitEmpty && v.Len() == 0 || f.OmitZero && v.IsZero()
 	case reflect.Struct:
-		return f.omitZero && v.IsZero()
+		return f.OmitZero && v.IsZero()
 	default:
-		return (f.omitEmpty || f.omitZero) && v.IsZero()
+		return (f.OmitEmpty || f.OmitZero) && v.IsZero()
 	}
 }

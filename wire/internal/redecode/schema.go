@@ -1,9 +1,7 @@
 package redecode
 
 import (
-	"cmp"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/internal/base/fastjson"
+	"millrace/internal/base/jsonfields"
 )
 
 // maxFields is the upper bound on field numbers. A struct with higher field numbers is always decoded in full, not field by field.
@@ -42,29 +41,19 @@ func schemasOf(t reflect.Type) schemas {
 }
 
 func jsonSchema(t reflect.Type) *schema {
-	s := &schema{numberByName: map[string]int{}}
-	if !fastjson.Supports(t) || !s.addJSONFields(t, nil) || len(s.fields) > maxFields || len(s.numberByName) < len(s.fields) {
+	if t.Kind() != reflect.Struct || fastjson.DecodesItself(t) || !fastjson.Supports(t) {
 		return nil
 	}
+	declared, ok := jsonfields.Of(t, fastjson.DecodesItself)
+	if !ok || len(declared) > maxFields {
+		return nil
+	}
+	s := &schema{numberByName: map[string]int{}}
+	for number, f := range declared {
+		s.numberByName[f.Name] = number
+		s.fields = append(s.fields, field{index: f.Index, nested: jsonSchema(f.Type)})
+	}
 	return s
-}
-
-func (s *schema) addJSONFields(t reflect.Type, parent []int) bool {
-	if t.Kind() != reflect.Struct || fastjson.DecodesItself(t) {
-		return false
-	}
-	for f := range t.Fields() {
-		index := slices.Concat(parent, f.Index)
-		switch name, _, _ := strings.Cut(f.Tag.Get("json"), ","); {
-		case name == "-":
-		case name != "" || !f.Anonymous:
-			s.numberByName[cmp.Or(name, f.Name)] = len(s.fields)
-			s.fields = append(s.fields, field{index, jsonSchema(f.Type)})
-		case !s.addJSONFields(f.Type, index):
-			return false
-		}
-	}
-	return true
 }
 
 // protobufSchema builds a schema from t's protobuf struct tags. It returns nil unless t is ObjectMeta or a struct
