@@ -46,6 +46,7 @@ func Scenarios() []Workload {
 		{Name: QueuedAcrossRestart, Duration: 2 * time.Minute, Users: queuedAcrossRestart, noWatchList: true},
 		{Name: "the only replica loses its Lease", Duration: 5 * time.Minute, Users: onlyReplicaLosesLease, check: leaseIsRegained},
 		{Name: "a leader returns with a stale cache", Replicas: 2, Duration: 7 * time.Minute, Users: leaderReturnsStale, check: leaseIsRegained},
+		{Name: "a leader returns to a concurrency group", Replicas: 2, Duration: 8 * time.Minute, Users: leaderReturnsToGroup, check: leaseIsRegained},
 		{Name: "a term without workers", Duration: 30 * time.Minute, Users: termWithoutWorkers, check: formerLeaderKeepsOneKey},
 		{Name: stalls, Duration: stallsFor + time.Minute, Users: stallsPodHandlers, check: progressesWithoutPodEvents},
 	}

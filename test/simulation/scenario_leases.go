@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -19,7 +20,13 @@ func onlyReplicaLosesLease(w *World) {
 func leaderReturnsStale(w *World) {
 	w.submits(soon, "blue", "p", pipelineRun(pipelineTask("a", "sleep=2m"), pipelineTask("b").after("a")).
 		expecting(Expect{Reason: "Cancelled", Runs: once("a")})).stops(soon+80*time.Second, stopRunFinally)
-	w.Agenda.After(soon+5*time.Second, func() {
+	switchLeaders(w, soon+5*time.Second)
+	w.submits(soon+6*time.Second, "blue", "q", pipelineRun(pipelineTask("a"))) // its event is the one that stalls
+}
+
+// switchLeaders gives the Lease to another replica for about three minutes. The first leader's PipelineRun cache stalls at its next event.
+func switchLeaders(w *World, at time.Duration) {
+	w.Agenda.After(at, func() {
 		var first *process
 		w.record(func(f *Facts) { first = w.alive[f.writer] })
 		renewal := func(byFirst bool) func(apiserver.Request) bool {
@@ -29,7 +36,17 @@ func leaderReturnsStale(w *World) {
 		w.rejects(0, 2*time.Minute, "Lease cannot be renewed", renewal(true), etcdTimeout())
 		w.rejects(150*time.Second, 2*time.Minute, "Lease cannot be renewed", renewal(false), etcdTimeout())
 	})
-	w.submits(soon+6*time.Second, "blue", "q", pipelineRun(pipelineTask("a"))) // its event is the one that stalls
+}
+
+// leaderReturnsToGroup lets another replica admit a PipelineRun to a concurrency group. The first leader, which had seen the group empty,
+// then returns while its cache lacks that run. It must list the group again before it admits a TaskRun.
+func leaderReturnsToGroup(w *World) {
+	queue := group(1, crds.ConcurrencyQueue)
+	w.submits(soon, "blue", "early", lasting(time.Second).annotated(queue))
+	switchLeaders(w, soon+20*time.Second)
+	w.submits(soon+21*time.Second, "blue", "stalls", pipelineRun(pipelineTask("a")))
+	w.submits(soon+90*time.Second, "blue", "holder", pipelineRun(pipelineTask("a", "sleep=4m")).annotated(queue))
+	w.submits(soon+250*time.Second, "blue", "late", lasting(time.Second).annotated(queue).expecting(Expect{Reason: succeeded, Work: 3 * time.Minute}))
 }
 
 // termWithoutWorkers lets the leader lose its Lease before its first list of pods arrives. One run is created and deleted during the term, and

@@ -132,8 +132,8 @@ func Mutations() []Mutation {
 `,
 		},
 		{
-			Name: "remembers-last-term", Description: "a returning leader trusts what it knew in its last term", CaughtBy: "I16",
-			Dir: "internal/controller/manager", Plans: workloadOnly("a leader returns with a stale cache"),
+			Name: "remembers-last-term", Description: "a returning leader trusts what it knew in its last term", CaughtBy: "I17",
+			Dir: "internal/controller/manager", Plans: workloadOnly("a leader returns to a concurrency group"),
 			Old: `		forget()
 `,
 			New: `		if !mutated("remembers-last-term") {

@@ -48,6 +48,11 @@ func edgeMutations() []Mutation {
 			Dir: "internal/engine/pipelinerun", Plans: workloadOnly(simulation.LostChildHistory),
 			Old: `if runinfo.IsUntraced(p.Run, s.Name) {`, New: `if runinfo.IsUntraced(p.Run, s.Name) && !mutated("untraced-verdict-dropped") {`,
 		},
+		{
+			Name: "results-without-child", Description: "a matrix publishes results that lack those of a missing child", CaughtBy: "I29",
+			Dir: "internal/engine/pipelinerun/dag", Plans: []simulation.Plan{{Seed: 140508, Workload: simulation.Controls, Chaos: 1}},
+			Old: `slices.ContainsFunc(t.Runs, d.IsMissing)`, New: `slices.ContainsFunc(t.Runs, d.IsMissing) && !mutated("results-without-child")`,
+		},
 		{ // I16 allows a PipelineRun to fail if the API server has no history of its missing children.
 			Name: "child-history-ignored", Description: "a crash just before a child is created fails its task, although the history shows no child",
 			CaughtBy: "I16", Dir: "internal/engine/pipelinerun", Compare: true,
