@@ -148,7 +148,7 @@ func (b *byteCache) startLocked(i *informer) {
 	}
 }
 
-// Start implements cache.Cache.
+// Start runs the informers of both caches, and returns when all have stopped. A second call is an error.
 func (b *byteCache) Start(ctx context.Context) error {
 	b.mu.Lock()
 	if b.ctx != nil {
@@ -172,7 +172,7 @@ func (b *byteCache) Start(ctx context.Context) error {
 // NeedLeaderElection tells a manager to start the cache on every replica.
 func (*byteCache) NeedLeaderElection() bool { return false }
 
-// WaitForCacheSync implements cache.Cache.
+// WaitForCacheSync waits for the stock cache, and then for the informers that exist at that moment.
 func (b *byteCache) WaitForCacheSync(ctx context.Context) bool {
 	if !b.stock.WaitForCacheSync(ctx) { // this also waits for Start
 		return false
@@ -183,7 +183,7 @@ func (b *byteCache) WaitForCacheSync(ctx context.Context) bool {
 	return !slices.ContainsFunc(informers, func(i *informer) bool { return i.await(ctx, i.synced) != nil })
 }
 
-// GetInformer implements cache.Cache.
+// GetInformer returns an informer of the byte cache for a chosen kind, and otherwise that of the stock cache. So do the methods below.
 func (b *byteCache) GetInformer(ctx context.Context, object client.Object, opts ...cache.InformerGetOption) (cache.Informer, error) {
 	if key, chosen := b.keyOf(object); chosen {
 		return b.syncedInformer(ctx, key, opts)
@@ -191,7 +191,7 @@ func (b *byteCache) GetInformer(ctx context.Context, object client.Object, opts 
 	return b.stock.GetInformer(ctx, object, opts...)
 }
 
-// GetInformerForKind implements cache.Cache.
+// GetInformerForKind is GetInformer for the Go type that the scheme has for gvk.
 func (b *byteCache) GetInformerForKind(ctx context.Context, gvk schema.GroupVersionKind, opts ...cache.InformerGetOption) (cache.Informer, error) {
 	if !b.kinds[gvk.GroupKind()] {
 		return b.stock.GetInformerForKind(ctx, gvk, opts...)
@@ -218,7 +218,7 @@ func (b *byteCache) syncedInformer(ctx context.Context, key informerKey, opts []
 	return i, nil
 }
 
-// RemoveInformer implements cache.Cache.
+// RemoveInformer stops the informer and drops its objects. It does nothing if there is none.
 func (b *byteCache) RemoveInformer(ctx context.Context, object client.Object) error {
 	key, chosen := b.keyOf(object)
 	if !chosen {
@@ -233,7 +233,7 @@ func (b *byteCache) RemoveInformer(ctx context.Context, object client.Object) er
 	return nil
 }
 
-// IndexField implements cache.Cache.
+// IndexField creates the informer if it does not exist yet.
 func (b *byteCache) IndexField(ctx context.Context, object client.Object, field string, values client.IndexerFunc) error {
 	key, chosen := b.keyOf(object)
 	if !chosen {
@@ -246,7 +246,7 @@ func (b *byteCache) IndexField(ctx context.Context, object client.Object, field 
 	return i.AddIndexers(fieldIndex(field, values))
 }
 
-// Get implements cache.Cache.
+// Get starts the informer on first use, unless ReaderFailOnMissingInformer is set.
 func (b *byteCache) Get(ctx context.Context, name client.ObjectKey, object client.Object, opts ...client.GetOption) error {
 	key, chosen := b.keyOf(object)
 	if !chosen {
@@ -259,7 +259,7 @@ func (b *byteCache) Get(ctx context.Context, name client.ObjectKey, object clien
 	return i.get(ctx, name, object, new(client.GetOptions).ApplyOptions(opts))
 }
 
-// List implements cache.Cache.
+// List starts the informer on first use, as Get does.
 func (b *byteCache) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	key, chosen := b.keyOf(list)
 	if !chosen {

@@ -12,7 +12,7 @@ func (pr *PipelineRun) IsDone() bool {
 	return pr.Succeeded().Status != corev1.ConditionUnknown
 }
 
-// IsSuccessful reports whether the run has succeeded.
+// IsSuccessful reports whether the condition Succeeded is True. It is false while the run is in progress.
 func (pr *PipelineRun) IsSuccessful() bool {
 	return pr.Succeeded().Status == corev1.ConditionTrue
 }

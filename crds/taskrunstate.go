@@ -16,7 +16,7 @@ func (tr *TaskRun) IsDone() bool {
 	return tr.IsSuccessful() || tr.IsFailed()
 }
 
-// IsSuccessful reports whether the run has succeeded.
+// IsSuccessful reports whether the condition Succeeded is True. It is false while the run is in progress.
 func (tr *TaskRun) IsSuccessful() bool {
 	return tr.Succeeded().Status == corev1.ConditionTrue
 }

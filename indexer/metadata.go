@@ -17,13 +17,13 @@ type Metadata struct{ stored storedObject }
 // Key returns the object's namespace and name.
 func (m Metadata) Key() types.NamespacedName { return m.stored.key() }
 
-// UID returns the object's UID.
+// UID tells a recreated object from its predecessor. It needs no decompression.
 func (m Metadata) UID() types.UID {
 	uid, _ := m.stored.uidAndVersion()
 	return uid
 }
 
-// ResourceVersion returns the object's resourceVersion.
+// ResourceVersion identifies this version of the object. It needs no decompression.
 func (m Metadata) ResourceVersion() string {
 	_, version := m.stored.uidAndVersion()
 	return version

@@ -109,7 +109,7 @@ func (a Flags) explain(err error) error {
 // It replaces client-go's default handler, which logs warnings through klog.
 type warningPrinter struct{ writer rest.WarningHandler }
 
-// NewWarningPrinter returns a warningPrinter.
+// NewWarningPrinter returns the handler for rest.Config.WarningHandler. It writes to out, which is usually standard error.
 func NewWarningPrinter(out io.Writer) rest.WarningHandler {
 	return warningPrinter{rest.NewWarningWriter(out, rest.WarningWriterOptions{Deduplicate: true})}
 }

@@ -49,7 +49,7 @@ func withJSON(request *rest.Request, object metav1.Object) *rest.Request {
 	return request.SetHeader("Content-Type", "application/json").Body(body)
 }
 
-// GetRun reads a run.
+// GetRun reads a TaskRun or a PipelineRun from the client's namespace. It gives up after one minute.
 func (c *Client) GetRun(ctx context.Context, kind, name string) (runspec.Run, error) {
 	return c.sendRun(ctx, c.API.Get().Name(name).Timeout(time.Minute), kind)
 }

@@ -99,10 +99,10 @@ func (d Dropped) Add(key types.NamespacedName, cause workqueue.Cause) {
 	d.controller.recordEnqueue(key, enqueueRecord{Cause: cause, droppedByPredicate: d.predicate})
 }
 
-// AddUrgent is the same as Add.
+// AddUrgent ignores the priority, because nothing is enqueued.
 func (d Dropped) AddUrgent(key types.NamespacedName, cause workqueue.Cause) { d.Add(key, cause) }
 
-// AddLow is the same as Add.
+// AddLow ignores the priority, because nothing is enqueued.
 func (d Dropped) AddLow(key types.NamespacedName, cause workqueue.Cause) { d.Add(key, cause) }
 
 // Reset does nothing, because Dropped keeps no backoff state.

@@ -40,7 +40,7 @@ func (s *Scope) ControllerHooks(name, resource string) *ControllerHooks {
 	return h
 }
 
-// QueueTrace returns the hooks of the work queue.
+// QueueTrace combines the metrics, the live page and tracing, for the work queue's Trace field.
 func (h *ControllerHooks) QueueTrace() workqueue.Trace[types.NamespacedName] {
 	trace, register := h.scope.Metrics.Queue(h.name)
 	h.registerQueueMetrics = register
@@ -59,12 +59,12 @@ func (h *ControllerHooks) PoolTrace(workers int) reconcile.Trace {
 	return h.tracing.Pool(h.debugHooks.Pool(h.scope.Metrics.Pool(h.name, workers)))
 }
 
-// TaskRuns returns the hooks of the TaskRun reconciler.
+// TaskRuns combines the metrics and tracing, for the TaskRun reconciler.
 func (h *ControllerHooks) TaskRuns(active runs.Active) taskrun.Trace {
 	return h.tracing.TaskRuns(h.scope.Metrics.TaskRuns(h.scope.RunMetrics(active)))
 }
 
-// PipelineRuns returns the hooks of the PipelineRun reconciler.
+// PipelineRuns combines the metrics and tracing, for the PipelineRun reconciler.
 func (h *ControllerHooks) PipelineRuns(active runs.Active) pipelinerun.Trace {
 	return h.tracing.PipelineRuns(h.scope.Metrics.PipelineRuns(h.scope.RunMetrics(active)))
 }

@@ -89,7 +89,7 @@ func (s *Scope) OnlyWhileLeading(fn reconcile.Func) reconcile.Func { return s.te
 // Shard returns the range of namespaces that this replica caches. Without sharding, it selects all.
 func (s *Scope) Shard() shard.Range { return s.namespaceRange }
 
-// Informers returns the registered informers.
+// Informers returns a copy of the list of informers, which the caller may change.
 func (s *Scope) Informers() []*Informer { return slices.Clone(s.informers) }
 
 // Pools returns the registered worker pools.

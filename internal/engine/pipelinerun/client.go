@@ -92,17 +92,17 @@ func requestForKind(request *rest.Request, kind, namespace string) *rest.Request
 	}
 }
 
-// GetPipelineRun reads a PipelineRun.
+// GetPipelineRun bypasses the cache, for a decision that a stale copy could get wrong.
 func (c *APIClient) GetPipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
 	return call.Get[crds.PipelineRun](ctx, withResourceName(c.Tekton().Get(), crds.ResourcePipelineRuns, key), crds.KindPipelineRun)
 }
 
-// GetPipeline reads a Pipeline.
+// GetPipeline bypasses the cache, which may lack an edit that was made just before the run was created.
 func (c *APIClient) GetPipeline(ctx context.Context, key types.NamespacedName) (*crds.Pipeline, error) {
 	return call.Get[crds.Pipeline](ctx, withResourceName(c.Tekton().Get(), crds.ResourcePipelines, key), crds.KindPipeline)
 }
 
-// GetCustomRun reads a CustomRun.
+// GetCustomRun bypasses the cache. It uses v1beta1, the only version of that kind.
 func (c *APIClient) GetCustomRun(ctx context.Context, key types.NamespacedName) (*crds.CustomRun, error) {
 	return call.Get[crds.CustomRun](ctx, withResourceName(c.tektonV1beta1.Get(), crds.ResourceCustomRuns, key), crds.KindCustomRun)
 }
@@ -165,22 +165,22 @@ func (c *APIClient) PatchPipelineRunStatus(ctx context.Context, key types.Namesp
 	return runclient.Write(ctx, withResourceName(c.Tekton().Patch(kind), crds.ResourcePipelineRuns, key).SubResource("status"), patch)
 }
 
-// CreateTaskRun creates a TaskRun.
+// CreateTaskRun returns the resourceVersion of the new child.
 func (c *APIClient) CreateTaskRun(ctx context.Context, run *crds.TaskRun) (string, error) {
 	return runclient.Create(ctx, c.Tekton().Post().Namespace(run.Namespace).Resource(crds.ResourceTaskRuns), run)
 }
 
-// CreateCustomRun creates a CustomRun.
+// CreateCustomRun returns the resourceVersion of the new child.
 func (c *APIClient) CreateCustomRun(ctx context.Context, run *crds.CustomRun) (string, error) {
 	return runclient.Create(ctx, c.tektonV1beta1.Post().Namespace(run.Namespace).Resource(crds.ResourceCustomRuns), run)
 }
 
-// CreatePipelineRun creates a PipelineRun.
+// CreatePipelineRun creates a nested run, and returns its resourceVersion.
 func (c *APIClient) CreatePipelineRun(ctx context.Context, run *crds.PipelineRun) (string, error) {
 	return runclient.Create(ctx, c.Tekton().Post().Namespace(run.Namespace).Resource(crds.ResourcePipelineRuns), run)
 }
 
-// PatchRequestStatus writes the status of a ResolutionRequest.
+// PatchRequestStatus merges the whole status into the stored one, without a precondition.
 func (c *APIClient) PatchRequestStatus(ctx context.Context, request *crds.ResolutionRequest) error {
 	patch, err := json.Marshal(map[string]any{"status": request.Status})
 	if err == nil {
@@ -202,13 +202,13 @@ func (c *APIClient) WriteRequest(ctx context.Context, patch types.PatchType, pat
 	return call.Get[metav1.PartialObjectMetadata](ctx, request.AbsPath(path).Body(raw), crds.KindResolutionRequest)
 }
 
-// CancelTaskRun cancels a TaskRun.
+// CancelTaskRun sets spec.status and spec.statusMessage. It fails with a conflict unless the child still has this UID and version.
 func (c *APIClient) CancelTaskRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
 	return patchCancel(ctx, withResourceName(c.Tekton().Patch(types.MergePatchType), crds.ResourceTaskRuns, key),
 		uid, version, string(crds.TaskRunSpecStatusCancelled), message)
 }
 
-// CancelCustomRun cancels a CustomRun.
+// CancelCustomRun asks the custom task's controller to stop, with the preconditions of CancelTaskRun.
 func (c *APIClient) CancelCustomRun(ctx context.Context, key types.NamespacedName, uid types.UID, version, message string) (string, error) {
 	return patchCancel(ctx, withResourceName(c.tektonV1beta1.Patch(types.MergePatchType), crds.ResourceCustomRuns, key),
 		uid, version, string(crds.CustomRunSpecStatusCancelled), message)
@@ -239,12 +239,12 @@ func patchCancel(ctx context.Context, request *rest.Request, uid types.UID, vers
 	return runclient.Write(ctx, request, patch)
 }
 
-// GetObject reads the metadata of an object.
+// GetObject reads the metadata of a PVC, StatefulSet or ResolutionRequest from the API server. These kinds have no cache.
 func (c *APIClient) GetObject(ctx context.Context, kind string, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
 	return call.Get[metav1.PartialObjectMetadata](ctx, requestForKind(c.Tekton().Get(), kind, key.Namespace).Name(key.Name), kind)
 }
 
-// CreateObject creates an object.
+// CreateObject creates one of the kinds that GetObject reads.
 func (c *APIClient) CreateObject(ctx context.Context, kind string, object metav1.Object) error {
 	_, err := runclient.Create(ctx, requestForKind(c.Tekton().Post(), kind, object.GetNamespace()), object)
 	return err
@@ -260,7 +260,7 @@ func (c *APIClient) PatchObject(ctx context.Context, object *metav1.PartialObjec
 	return err
 }
 
-// DeleteObject deletes an object.
+// DeleteObject deletes what GetObject returned, unless it has been changed or recreated since.
 func (c *APIClient) DeleteObject(ctx context.Context, object *metav1.PartialObjectMetadata) error {
 	options, err := json.Marshal(metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &object.UID, ResourceVersion: &object.ResourceVersion}})
 	if err != nil {

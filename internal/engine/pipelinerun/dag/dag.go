@@ -81,7 +81,7 @@ func (d *DAG) Task(name string) *Task {
 	return nil
 }
 
-// Finally returns the finally tasks.
+// Finally returns the finally tasks, which are the end of Tasks. The caller must not change the slice.
 func (d *DAG) Finally() []*Task { return d.Tasks[len(d.Order):] }
 
 // AnyDependency reports whether a task that t directly depends on matches.
@@ -89,7 +89,7 @@ func (d *DAG) AnyDependency(t *Task, match func(*Task) bool) bool {
 	return slices.ContainsFunc(t.Needs, func(i int) bool { return match(d.Tasks[i]) })
 }
 
-// AllDone reports whether every one of the tasks is done.
+// AllDone reports whether each task has finished or will never run.
 func AllDone(tasks []*Task) bool {
 	return !slices.ContainsFunc(tasks, func(t *Task) bool { return !t.State.Done() })
 }

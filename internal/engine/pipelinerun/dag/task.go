@@ -127,7 +127,7 @@ type Run struct {
 // IsJustCreated reports whether the child is known only from the request that created it, so that its UID is unknown.
 func (r Run) IsJustCreated() bool { return r.Child != nil && r.Child.UID == "" }
 
-// Kind returns the kind of the task's children.
+// Kind returns TaskRun, CustomRun or, for a nested pipeline, PipelineRun.
 func (t *Task) Kind() string {
 	switch {
 	case runinfo.RunsPipeline(t.PipelineTask):
