@@ -104,7 +104,7 @@ func (b *byteCache) choose(object client.Object) error {
 	if meta.IsNoMatchError(err) {
 		log.Log.WithName("crcache").Error(err, "The API server does not have this kind; check its spelling, or install its CRD", "kind", gvk.String())
 	} else if err == nil {
-		b.kinds[mapping.GroupVersionKind.GroupKind()] = true
+		b.kinds[mapping.GroupVersionKind.GroupKind()] = true // the mapper may resolve the kind to another group or spelling
 	}
 	return nil
 }

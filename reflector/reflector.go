@@ -236,7 +236,7 @@ func (r *Reflector) watch(ctx context.Context, m loopState) requestResult {
 }
 
 // consumeWatch reads a watch stream. If an object cannot be parsed or the sink rejects it, its key is set aside (quarantined),
-// and the refetcher reads that object again in the background. If even its key is unknown, the timer relist ends the watch.
+// and the refetcher reads that object again in the background. If even its key is unknown, a timer ends the watch, to list again.
 func (r *Reflector) consumeWatch(ctx context.Context, m loopState, s *responseStream, result *requestResult, relist *relistTimer) error {
 	refetcher := r.startRefetcher(ctx, m)
 	defer refetcher.stop()

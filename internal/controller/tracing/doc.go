@@ -23,7 +23,7 @@
 //     parent and decides sampling.
 //  5. Child runs inherit their PipelineRun's trace and sampling decision.
 //  6. Sampled API requests carry a traceparent header.
-//  7. Pending links and queued spans are bounded. Overflow is dropped and reported to Trace.
+//  7. Pending links and queued spans are bounded. Overflow is dropped and reported to the hooks in [Trace].
 //  8. A slow or failing collector never blocks a hook and delays exit by at most two seconds.
 //
 // A trace may be incomplete. The root span is emitted only by the replica that completes the

@@ -72,7 +72,8 @@ func (d *download) roundTrip(next http.RoundTripper, request *http.Request) (*ht
 		}
 	}
 	if response.StatusCode == http.StatusOK {
-		if d.body, response.Body = response.Body, d; d.resuming {
+		d.body, response.Body = response.Body, d
+		if d.resuming { // the caller already reads from d
 			response.Body = http.NoBody
 		}
 	}
@@ -102,6 +103,7 @@ func (d *download) Read(p []byte) (n int, end error) {
 	return n, end
 }
 
+// resume requests the rest of the layer. The response reaches d.body through roundTrip, so get returns an empty body.
 func (d *download) resume() error {
 	d.resuming = true
 	empty, err := d.get()
