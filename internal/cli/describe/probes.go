@@ -2,7 +2,6 @@ package describe
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/logs"
 )
 
@@ -22,37 +22,27 @@ type probeFailure struct {
 	interval         time.Duration // the longest time between two probes
 }
 
-// probeEvent matches the message of an event about a probe that can delay the steps.
-var probeEvent = regexp.MustCompile(`^(?:\(combined from similar events\): )?(Readiness|Startup) probe (failed|errored)[^:]*:? ?`)
-
-// kubeletError matches the errors of tcpSocket, httpGet and grpc probes that are safe to quote. Its group leaves out the URL.
-var kubeletError = regexp.MustCompile(`^(?:Get "(?:[^"\\]|\\.)*": )?(` +
-	`(?:dial|read) tcp [-0-9a-f.:>\[\]]+: (?:connect: |read: )?(?:connection refused|connection reset by peer|no route to host|i/o timeout)` +
-	`|HTTP probe failed with statuscode: \d{3}|context deadline exceeded|net/http: request canceled|EOF` +
-	`|http: server gave HTTP response to HTTPS client|service unhealthy \(responded with "(?:UNKNOWN|NOT_SERVING|SERVICE_UNKNOWN)"\)` +
-	`|timeout: failed to connect service "[0-9a-f.:\[\]]+"|timeout: health rpc did not complete` +
-	`|error: this server does not implement the grpc health protocol)`)
-
 // lastProbeFailure returns the last failure of a probe of the named sidecar, or of any sidecar if name is empty. It returns nil if there is none.
 // Stopping the pod makes probes fail in new ways, so it ignores the events that first occurred after the TaskRun completed.
 func lastProbeFailure(tr *crds.TaskRun, events []corev1.Event, name string) (errored *probeFailure) {
 	end := timeOf(tr.Status.CompletionTime)
 	for _, event := range slices.Backward(events) {
 		_, sidecar, isSidecar := strings.Cut(strings.TrimSuffix(event.InvolvedObject.FieldPath, "}"), "{sidecar-")
-		match := probeEvent.FindStringSubmatch(event.Message)
-		if event.Reason != "Unhealthy" || match == nil || !isSidecar || name != "" && name != sidecar ||
-			!end.IsZero() && !event.FirstTimestamp.Time.Before(end) {
+		reported, isProbeFailure := kubetext.ParseProbeFailure(event)
+		isWanted := isSidecar && (name == "" || name == sidecar)
+		afterCompletion := !end.IsZero() && !event.FirstTimestamp.Time.Before(end)
+		if !isProbeFailure || !isWanted || afterCompletion {
 			continue
 		}
-		probe := probeOf(tr, sidecar, match[1])
-		f := &probeFailure{sidecar: sidecar, problem: "its " + strings.ToLower(match[1]) + " probe fails", at: event.LastTimestamp.Time}
+		probe := probeOf(tr, sidecar, reported.Probe)
+		f := &probeFailure{sidecar: sidecar, problem: "its " + strings.ToLower(reported.Probe) + " probe fails", at: event.LastTimestamp.Time}
 		f.interval = time.Duration(cmp.Or(probe.PeriodSeconds, 10)+cmp.Or(probe.TimeoutSeconds, 1)) * time.Second // the defaults of Kubernetes
 		if probe.Exec != nil {
 			f.problem = "the command of " + f.problem
-		} else if safe := kubeletError.FindStringSubmatch(event.Message[len(match[0]):]); safe != nil {
-			f.problem, f.quoted = match[1]+" probe failed: "+safe[1], true
+		} else if reported.SafeError != "" {
+			f.problem, f.quoted = reported.Probe+" probe failed: "+reported.SafeError, true
 		}
-		if match[2] == "failed" {
+		if !reported.Errored {
 			return f
 		}
 		errored = cmp.Or(errored, f) // the kubelet could not run the probe, which says less about the sidecar

@@ -13,6 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+
+	"millrace/internal/base/kubetext"
 )
 
 // A logPosition records how much of one container's log has been printed. The zero value is the
@@ -139,9 +141,6 @@ func splitTimestamp(line string) (timestamp time.Time, text string) {
 	return timestamp, text
 }
 
-// removedLogResponse is the prefix of the kubelet's response when the runtime cannot find the container. The response has HTTP status 200.
-const removedLogResponse = "unable to retrieve container logs for "
-
 var errLogRemoved = apierrors.NewBadRequest("the node cannot find the container, which may have been removed")
 
 // streamLog prints a container's log starting at position, and advances position. progressed is
@@ -165,7 +164,7 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 	for {
 		line, err := reader.next()
 		eof := errors.Is(err, io.EOF)
-		if strings.HasPrefix(line, removedLogResponse) { // a step's own lines start with a timestamp
+		if kubetext.IsRemovedLogLine(line) {
 			return progressed, errLogRemoved
 		}
 		if err == nil || eof && line != "" && !follow {

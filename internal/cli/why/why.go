@@ -31,6 +31,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/terminal"
 	"millrace/internal/controller/guard"
 )
@@ -146,7 +147,7 @@ func (install Install) explainError(pod string, body []byte, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case strings.Contains(message, "error trying to reach service"):
+	case kubetext.ProxyCannotConnect(message):
 		return fmt.Errorf("pod %s is unreachable on port %s: by default /debug listens on loopback only. Start the controller with --debug-bind-address=:%s, "+
 			"or use port forwarding: %s (%s)", pod, install.Port, install.Port, install.portForwardHint(pod), message)
 	case apierrors.IsForbidden(err):

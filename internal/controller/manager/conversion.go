@@ -2,7 +2,8 @@ package manager
 
 import (
 	"slices"
-	"strings"
+
+	"millrace/internal/base/kubetext"
 )
 
 // excludeBlockedOnConversion removes the informers whose LIST failed on the conversion webhook, so
@@ -16,8 +17,7 @@ func (p *process) excludeBlockedOnConversion(informers []*Informer) []*Informer 
 		return informers
 	}
 	return slices.DeleteFunc(informers, func(c *Informer) bool {
-		// A failed conversion returns a generic HTTP 429 or 500, so match the error message.
-		if err := c.Reflector.LastError(); err != nil && strings.Contains(err.Error(), "conversion webhook") {
+		if kubetext.IsConversionFailure(c.Reflector.LastError()) {
 			p.informersBlockedOnConversion.Store(c.Name(), true)
 		}
 		_, exempt := p.informersBlockedOnConversion.Load(c.Name())

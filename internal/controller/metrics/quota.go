@@ -7,11 +7,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/wire"
 )
-
-// exceededQuota is in the API server's rejection, which a waiting run quotes in its message.
-const exceededQuota = "exceeded quota"
 
 func (r *Registry) registerQuotaWaits(resource string, in Runs) {
 	r.Factory.NewGaugeFunc(prometheus.GaugeOpts{
@@ -29,12 +27,12 @@ func (r *Registry) registerQuotaWaits(resource string, in Runs) {
 
 // waitsForQuota searches the bytes first, so that it decodes few runs. A facet would keep the message of every completed run uncompressed.
 func waitsForQuota(o *wire.Object) bool {
-	if !bytes.Contains(o.Bytes(), []byte(exceededQuota)) {
+	if !bytes.Contains(o.Bytes(), []byte(kubetext.ExceededQuota)) {
 		return false
 	}
 	run, _ := wire.Decode[runConditions](o) // a run that cannot be decoded does not wait
 	condition, _ := run.Status.Conditions.Get(crds.ConditionSucceeded)
-	return strings.Contains(condition.Message, exceededQuota)
+	return strings.Contains(condition.Message, kubetext.ExceededQuota) // a waiting run quotes the rejection
 }
 
 type runConditions struct {

@@ -5,13 +5,13 @@ package beside
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
+	"millrace/internal/base/kubetext"
 )
 
 // A Run is a TaskRun or a PipelineRun.
@@ -77,7 +77,7 @@ func fillTimes(state *crds.ContainerState) {
 // IsUnknownField reports whether Tekton's webhook rejected a write because of a field that Tekton does not know. This can happen
 // only in status.retriesStatus. Elsewhere, the API server prunes unknown fields before it calls the webhook.
 func IsUnknownField(run metav1.Object, err error) bool {
-	return err != nil && isShared(run) && strings.Contains(err.Error(), "cannot decode incoming new object: json: unknown field")
+	return kubetext.IsFieldUnknownToTekton(err) && isShared(run)
 }
 
 // WithoutUnknownFields returns a copy of a TaskRun's earlier attempts without the fields that Tekton may not know, such as the feature

@@ -6,13 +6,13 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 )
 
 // The values of the coschedule feature flag.
@@ -107,15 +107,15 @@ func shortHash(s string) string {
 
 // Blocked reports whether an unschedulable pod needs [Unblock]. message is the scheduler's message.
 func Blocked(pod *corev1.Pod, message string) bool {
-	if !strings.Contains(message, "pod affinity rules") || ColocatedPodLabels(pod) == nil {
+	if !kubetext.ViolatesPodAffinity(message) || ColocatedPodLabels(pod) == nil {
 		return false
 	}
 	if pod.Annotations[AnnotationAssistant] != "" {
-		return strings.Contains(message, "were unschedulable")
+		return kubetext.HasCordonedNode(message)
 	}
 	// If a node lacked resources, Unblock is not needed: the scheduler retries when any pod
 	// completes.
-	return !strings.Contains(message, "Insufficient ") && !strings.Contains(message, "Too many pods")
+	return !kubetext.LacksResources(message) && !kubetext.ExceedsPodLimit(message)
 }
 
 func addPreferredNodeAffinity(affinity *corev1.Affinity, node string) {

@@ -2,12 +2,11 @@ package runclient
 
 import (
 	"fmt"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 )
@@ -39,7 +38,8 @@ func wrapWriteError(gate Gate, key types.NamespacedName, action string, err erro
 	if call.InDoubt(err) {
 		gate.Doubt(key)
 	}
-	if call.IsAnswer(err) && !apierrors.IsForbidden(err) && !apierrors.IsUnauthorized(err) && !strings.Contains(err.Error(), rejection.TektonDenial) {
+	mayPassLater := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || kubetext.IsDeniedByTekton(err)
+	if call.IsAnswer(err) && !mayPassLater {
 		return reconcile.Terminal(err)
 	}
 	return err

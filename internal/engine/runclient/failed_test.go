@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"millrace/internal/engine/rejection"
 	"millrace/reconcile"
 )
 
@@ -64,7 +63,8 @@ func TestOversizedStatusIsRecomputedOnlyOnce(t *testing.T) {
 }
 
 func TestStatusWriteThatTektonRejectsIsRetried(t *testing.T) {
-	denial := apierrors.NewBadRequest("admission webhook " + rejection.TektonDenial + ": feature flag enable-cel-in-whenexpression should be set to true")
+	denial := apierrors.NewBadRequest(`admission webhook "validation.webhook.pipeline.tekton.dev" denied the request: validation failed: ` +
+		"feature flag enable-cel-in-whenexpression should be set to true")
 	if err := wrapWriteError(nil, types.NamespacedName{}, "patch status", denial); reconcile.IsTerminal(err) {
 		t.Errorf("%v is terminal, so the run would hang after the flag is restored", err)
 	}

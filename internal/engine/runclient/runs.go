@@ -12,7 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/formats/runwarning"
 	"millrace/internal/formats/secretmarks"
 	"millrace/reconcile"
@@ -124,7 +124,7 @@ func (s *Runs[T, R]) StatusWritten(key types.NamespacedName, before, after R, co
 
 // ActionFailed is like WriteFailed. If a webhook is missing, it also says so in an Event, because the run's status may be the write that fails.
 func (s *Runs[T, R]) ActionFailed(key types.NamespacedName, run R, verb string, err error) (reconcile.Result, error) {
-	if rejection.WebhookAway(err) {
+	if kubetext.IsWebhookUnavailable(err) {
 		s.Event(run, corev1.EventTypeWarning, "WriteBlocked", fmt.Sprintf("cannot %s: %v", verb, err))
 	}
 	return s.WriteFailed(key, run.GetUID(), verb, err)

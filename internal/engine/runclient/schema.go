@@ -7,6 +7,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/base/kubetext"
 )
 
 // addedByTektonsWebhook matches the fields that Tekton's CRDs require and Millrace's CRDs do not. Millrace omits them if
@@ -14,7 +16,7 @@ import (
 var addedByTektonsWebhook = regexp.MustCompile(`^(status\.(podName|source|refSource|taskSpec\.(steps|sidecars)\[\d+\]\.name)|` +
 	`spec\.(taskRunSpecs\[\d+\]\.)?(step|sidecar)Specs\[\d+\]\.computeResources)$`)
 
-// asWebhookOutage turns a "required field" error into a retryable one (see rejection.WebhookAway) if Tekton's webhook should
+// asWebhookOutage turns a "required field" error into a retryable one (see kubetext.IsWebhookUnavailable) if Tekton's webhook should
 // have added the field. This happens in the first seconds after that webhook is installed, while its configuration has
 // no rules. It also happens if the webhook has been deleted and Tekton's CRDs are still installed.
 func asWebhookOutage(err error) error {
@@ -24,7 +26,7 @@ func asWebhookOutage(err error) error {
 	}
 	for _, cause := range status.Status().Details.Causes {
 		if cause.Type == metav1.CauseTypeFieldValueRequired && addedByTektonsWebhook.MatchString(cause.Field) {
-			return apierrors.NewInternalError(fmt.Errorf("failed calling webhook: Tekton's CRD requires %s, which Tekton's webhook did not add; "+
+			return kubetext.NewWebhookUnavailable(fmt.Sprintf("Tekton's CRD requires %s, which Tekton's webhook did not add; "+
 				"restore that webhook, or install Millrace's CRDs", cause.Field))
 		}
 	}

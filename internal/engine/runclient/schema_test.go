@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest/fake"
 
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/reconcile/call"
 )
 
@@ -32,7 +32,7 @@ func TestWriteIsRetriedIfItLacksOnlyWhatTektonsWebhookAdds(t *testing.T) {
 			StatusCode: int(status.Code), Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(string(body))),
 		}}
 		_, err = Write(t.Context(), client.Post(), []byte("{}"))
-		if rejection.WebhookAway(err) != retried || call.Unstorable(err) == retried || !strings.Contains(err.Error(), path) {
+		if kubetext.IsWebhookUnavailable(err) != retried || call.Unstorable(err) == retried || !strings.Contains(err.Error(), path) {
 			t.Errorf("without %s: got %v, want retried=%t", path, err, retried)
 		}
 	}

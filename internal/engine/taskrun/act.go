@@ -14,9 +14,9 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/beside"
 	"millrace/internal/engine/coschedule"
-	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
@@ -259,9 +259,9 @@ func (p *Pass) podNotCreated(ctx context.Context, pod *corev1.Pod, err error) (r
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		return true, p.RereadPod(ctx)
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		p.rejected = currentAttempt(p.Run)
-		if keepsWaiting := p.podWasAbsent && !planner.PodSubmitted(p.Run) && planner.IsQuotaExceeded(err); !keepsWaiting {
+		if keepsWaiting := p.podWasAbsent && !planner.PodSubmitted(p.Run) && kubetext.IsQuotaExceeded(err); !keepsWaiting {
 			if readErr := p.RereadPod(ctx); readErr != nil {
 				return false, readErr
 			}
@@ -301,7 +301,7 @@ func (p *Pass) createClaim(ctx context.Context, claim *corev1.PersistentVolumeCl
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		exists, readErr := p.API.HasClaim(ctx, types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name})
 		if readErr != nil || exists {
 			return false, readErr
@@ -333,7 +333,7 @@ func (p *Pass) createResolutionRequest(ctx context.Context, request *crds.Resolu
 		p.CreateErr = apierrors.NewConflict(schema.GroupResource{Group: crds.GroupResolution, Resource: crds.ResourceResolutionRequests}, request.Name,
 			errors.New("an earlier run's ResolutionRequest is still being deleted"))
 		return true, nil
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		p.CreateErr = fmt.Errorf("create ResolutionRequest %q: %w", request.Name, err)
 		return true, nil
 	default:

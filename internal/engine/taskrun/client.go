@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/formats/layout"
@@ -122,7 +123,7 @@ func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID
 		return "", err
 	}
 	last := slices.MaxFunc(events.Items, func(a, b corev1.Event) int { return eventTime(a).Compare(eventTime(b)) })
-	return last.Reason + ": " + last.Message, nil
+	return kubetext.Warning(last), nil
 }
 
 // eventTime returns when an event was last observed, for both the old and the new event format.

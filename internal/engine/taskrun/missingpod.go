@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"millrace/crds"
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
@@ -45,7 +45,7 @@ func (p *Pass) Submit(send func() error) error {
 	var unused submission
 	p.store.updateActiveState(p.Key, func(a *activeRun) { unused, a.unused, a.ruledOut = a.unused, submission{}, submission{} })
 	err := send()
-	if err != nil && (!call.InDoubt(err) || rejection.WebhookAway(err)) {
+	if err != nil && (!call.InDoubt(err) || kubetext.IsWebhookUnavailable(err)) {
 		p.store.updateActiveState(p.Key, func(a *activeRun) { a.unused = unused })
 	}
 	return err

@@ -3,11 +3,11 @@ package taskrun
 import (
 	"context"
 	"hash/crc32"
-	"strings"
 	"time"
 
 	"k8s.io/klog/v2"
 
+	"millrace/internal/base/kubetext"
 	"millrace/reconcile"
 )
 
@@ -36,7 +36,7 @@ func (p *Pass) readPodEvents(ctx context.Context) {
 		klog.FromContext(ctx).V(2).Info("Cannot read the pod's events", "err", err)
 		warning = p.Events.WarningFor(p.Pod.UID)
 	}
-	if p.Pod.Spec.NodeName != "" && strings.HasPrefix(warning, "FailedScheduling: ") {
+	if p.Pod.Spec.NodeName != "" && kubetext.IsSchedulingWarning(warning) {
 		warning = "" // the event is outdated
 	}
 	p.Events = p.Events.Next(p.Pod.UID, time.Now(), warning)

@@ -5,14 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/formats/layout"
@@ -29,7 +28,7 @@ func (p *Pass) submitPod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, err
 		first.Annotations[crds.AnnotationReady], first.Annotations[crds.AnnotationNoSidecars] = crds.ReadyValue, "true"
 	}
 	created, err := p.API.CreatePod(ctx, first)
-	if err == nil || !strings.Contains(err.Error(), "ValidatingAdmissionPolicy '"+crds.PolicySidecars+"'") {
+	if !kubetext.IsFromPolicy(err, crds.PolicySidecars) {
 		return created, err
 	}
 	pod = pod.DeepCopy()
@@ -60,7 +59,7 @@ func (p *Pass) markPodReady(ctx context.Context, name string, uid types.UID) err
 // touchPod ignores a rejection, because the kubelet catches up eventually.
 func (p *Pass) touchPod(ctx context.Context, a planner.RefreshPod) error {
 	err := p.annotatePod(ctx, a.Name, a.UID, map[string]*string{crds.AnnotationReleasedAt: a.ReleasedAt})
-	if err != nil && (call.IsAnswer(err) || rejection.WebhookAway(err)) {
+	if err != nil && (call.IsAnswer(err) || kubetext.IsWebhookUnavailable(err)) {
 		return nil
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/runclient"
 	"millrace/internal/engine/taskrun/planner"
@@ -171,7 +172,7 @@ func (m *runStore) recordCreateBackoff(key types.NamespacedName, p *Pass, result
 	if p.CreateErr != nil && result.RequeueAfter > 0 {
 		m.updateActiveState(key, func(a *activeRun) {
 			a.backOff(currentAttempt(p.Run), result.RequeueAfter)
-			if p.rejected == a.backoff.attempt && planner.IsQuotaExceeded(p.CreateErr) {
+			if p.rejected == a.backoff.attempt && kubetext.IsQuotaExceeded(p.CreateErr) {
 				a.backoff.overQuotaAt = p.Run.ResourceVersion
 			}
 		})

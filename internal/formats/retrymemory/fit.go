@@ -2,12 +2,13 @@ package retrymemory
 
 import (
 	"fmt"
-	"regexp"
 	"sort"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"millrace/internal/base/kubetext"
 )
 
 // Fitted lowers the last raise after the API server has rejected the pod as too large for the namespace, even if it were the only
@@ -64,24 +65,18 @@ func total(containers []corev1.Container) (sum amounts) {
 	return sum
 }
 
-// These patterns match the messages of the admission plugins ResourceQuota and LimitRanger.
-var (
-	quotaMessage  = regexp.MustCompile(`exceeded quota: (\S+), requested: (\S+), used: \S+, limited: (\S+)`)
-	podMaxMessage = regexp.MustCompile(`maximum memory usage per Pod is (\w+), but limit is (\w+)`)
-)
-
 // excessIn returns by how much a rejected pod alone exceeds a quota's hard limit or a LimitRange's maximum for pods, and which
 // of them it is. What other pods use does not count, because they will complete.
 func excessIn(rejection string) (excess amounts, by string) {
-	if m := podMaxMessage.FindStringSubmatch(rejection); m != nil {
-		return amounts{limits: above(m[2], m[1])}, "a LimitRange for pods"
+	if allowed, requested, ok := kubetext.ParsePodMemoryRejection(rejection); ok {
+		return amounts{limits: above(requested, allowed)}, "a LimitRange for pods"
 	}
-	m := quotaMessage.FindStringSubmatch(rejection)
-	if m == nil {
+	q, ok := kubetext.ParseQuotaRejection(rejection)
+	if !ok {
 		return excess, ""
 	}
-	over := func(name string) int64 { return above(valueIn(m[2], name), valueIn(m[3], name)) }
-	return amounts{requests: max(over("requests.memory"), over("memory")), limits: over("limits.memory")}, fmt.Sprintf("ResourceQuota %q", m[1])
+	over := func(name string) int64 { return above(valueIn(q.Requested, name), valueIn(q.Limited, name)) }
+	return amounts{requests: max(over("requests.memory"), over("memory")), limits: over("limits.memory")}, fmt.Sprintf("ResourceQuota %q", q.Quota)
 }
 
 // valueIn returns the value of name in a list such as "limits.memory=1Gi,pods=1", or "".

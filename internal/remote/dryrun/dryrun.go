@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -26,7 +25,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/base/collect"
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/resolution"
 	"millrace/reconcile/call"
 )
@@ -118,7 +117,7 @@ func (a *Admitter) admit(ctx context.Context, q resolution.Query, id dryRunKey, 
 		return changed, resolution.Outcome{}, nil
 	case isDenial(err):
 		return nil, resolution.Outcome{Err: fmt.Errorf("%w %.253s: %w", resolution.ErrInvalid, name, err)}, nil
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		return nil, a.retryUntilTimeout(id, q.Timeout, fmt.Errorf("dry-run create of %s %.253s: %w", q.Kind, name, err)), nil
 	default:
 		return nil, resolution.Outcome{}, fmt.Errorf("dry-run create of %s: %w", q.Kind, err)
@@ -172,14 +171,16 @@ func (a *Admitter) isUnmutated(ctx context.Context, resource string, definition 
 }
 
 func isOverQuota(err error) bool {
-	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "is forbidden: exceeded quota") && !isDenial(err)
+	return kubetext.IsFromQuotaPlugin(err) && !isDenial(err)
 }
 
 // isDenial reports whether the schema or a policy rejected the definition. It also checks the
 // message, because a policy can return any status code, including the 403 that RBAC uses.
 func isDenial(err error) bool {
-	return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsMethodNotSupported(err) || apierrors.IsRequestEntityTooLargeError(err) ||
-		strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
+	isMalformed := apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+	isUnsupported := apierrors.IsMethodNotSupported(err) || apierrors.IsRequestEntityTooLargeError(err)
+	isAgainstPolicy := kubetext.IsDeniedByWebhook(err) || kubetext.IsDeniedByPolicy(err)
+	return isMalformed || isUnsupported || isAgainstPolicy
 }
 
 // retryUntilTimeout handles an error that an operator can correct, such as a missing RBAC

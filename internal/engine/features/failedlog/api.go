@@ -3,7 +3,6 @@ package failedlog
 import (
 	"context"
 	"errors"
-	"regexp"
 	"strconv"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun"
@@ -30,9 +30,6 @@ func warnIfUnmasked(_ context.Context, p *taskrun.Pass, pod *corev1.Pod) (replan
 	return false, nil
 }
 
-// kubeletError matches what the kubelet sends in place of a log, with the status 200, if the container or its file is gone.
-var kubeletError = regexp.MustCompile(`^(unable to retrieve container logs for \S+|failed to try resolving symlinks in path "/.*)\n?$`)
-
 // readTail reads the end of a container's log.
 type readTail struct {
 	Container    string
@@ -50,7 +47,7 @@ func (a readTail) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, _ 
 	const pieces = taskrun.MaxLogBytes / (16<<10 + 1)
 	log, err := call.Body(p.API.Core().Get().MaxRetries(0).Namespace(p.Pod.Namespace).Resource("pods").Name(p.Pod.Name).SubResource("log").
 		Param("container", a.Container).Param("tailLines", strconv.Itoa(pieces)).Param("limitBytes", strconv.Itoa(taskrun.MaxLogBytes)).Do(ctx))
-	if err == nil && kubeletError.Match(log) {
+	if err == nil && kubetext.IsMissingLog(log) {
 		err = errors.New("the kubelet no longer has it")
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/formats/childname"
 	"millrace/wire"
 )
@@ -72,7 +73,7 @@ func cloneKey(key types.NamespacedName) types.NamespacedName {
 }
 
 func (f *facets) isBlockedPod(pod *wire.Object) bool {
-	_, rejected := kubeletLacks(facet(pod, f.podReason))
+	_, rejected := kubetext.OutOfResource(facet(pod, f.podReason))
 	return (rejected || facet(pod, f.podScheduledReason) == corev1.PodReasonUnschedulable) && !pod.Deleting() && !IsWaiting(pod)
 }
 

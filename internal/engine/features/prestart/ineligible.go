@@ -9,7 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
-	"millrace/internal/engine/taskrun/planner"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun/pod"
 )
 
@@ -33,7 +33,7 @@ const (
 
 // rejectionReason explains a rejected waiting pod. The server's message may quote any part of the pod, so only its reason is shown.
 func rejectionReason(err error) IneligibleError {
-	if planner.IsPodSecurityViolation(err) { // only the TaskRun's own pod is tried again with transfer containers that are not root
+	if kubetext.IsPodSecurityViolation(err) { // only the TaskRun's own pod is tried again with transfer containers that are not root
 		return "Pod Security or an SCC rejected its waiting pod; for a task with a cache or a registry workspace, set runAsNonRoot in the pod template"
 	}
 	return IneligibleError(fmt.Sprintf("the API server rejected its waiting pod as %s; check the namespace's quota and admission policies",

@@ -2,15 +2,14 @@ package prestart
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/placement"
 )
 
@@ -146,7 +145,7 @@ func podShortage(pod *corev1.Pod) shortage {
 		namespace: pod.Namespace, runUID: pod.Labels[crds.LabelPipelineRunUID], group: pod.Labels[placement.LabelGroup],
 		since: pod.CreationTimestamp.Time, nodeSelector: pod.Spec.NodeSelector,
 	}
-	if name, ok := kubeletLacks(pod.Status.Reason); ok {
+	if name, ok := kubetext.OutOfResource(pod.Status.Reason); ok {
 		s.kind, s.node, s.resources = kubeletRejected, pod.Spec.NodeName, []corev1.ResourceName{name}
 		s.since = cmp.Or(pod.Status.StartTime, &pod.CreationTimestamp).Time
 		return s
@@ -159,8 +158,7 @@ func podShortage(pod *corev1.Pod) shortage {
 	if condition.LastTransitionTime.After(s.since) {
 		s.since = condition.LastTransitionTime.Time
 	}
-	if len(s.resources) == 0 && pod.Annotations[placement.AnnotationAssistant] != "" &&
-		strings.Contains(condition.Message, "didn't match pod affinity rules") {
+	if len(s.resources) == 0 && pod.Annotations[placement.AnnotationAssistant] != "" && kubetext.ViolatesPodAffinity(condition.Message) {
 		s.kind, s.resources = awaitsAssistant, []corev1.ResourceName{anyPod}
 	}
 	return s
@@ -175,52 +173,35 @@ func unschedulableCondition(pod *corev1.Pod) (corev1.PodCondition, bool) {
 	return corev1.PodCondition{}, false
 }
 
-// kubeletLacks returns the resource that a pod's status.reason, such as OutOfcpu, names.
-func kubeletLacks(reason string) (corev1.ResourceName, bool) {
-	name, ok := strings.CutPrefix(reason, "OutOf")
-	return corev1.ResourceName(name), ok
-}
-
-var (
-	insufficient = regexp.MustCompile(`Insufficient ([^\s,]*[^\s,.])`)
-	// neverFits matches the scheduler's verdict that removing pods would help on no node.
-	neverFits = regexp.MustCompile(`preemption: 0/\d+ nodes are available: \d+ Preemption is not helpful for scheduling\.`)
-)
-
 // schedulerLacks returns the resources that the scheduler's message names, if deleting a pod could
 // free them.
 func schedulerLacks(message string) (names []corev1.ResourceName) {
-	if neverFits.MatchString(message) {
+	if kubetext.PreemptionCannotHelp(message) {
 		return nil
 	}
-	for _, match := range insufficient.FindAllStringSubmatch(message, -1) {
-		names = append(names, corev1.ResourceName(match[1]))
+	names = kubetext.LackingResources(message)
+	if kubetext.ExceedsPodLimit(message) {
+		names = append(names, anyPod)
 	}
-	for phrase, name := range map[string]corev1.ResourceName{
-		"Too many pods":                   anyPod,
-		"exceed max volume count":         anyVolume,
-		"anti-affinity rules":             anyNeighbour,
-		"pod topology spread constraints": anyNeighbour,
-	} {
-		if strings.Contains(message, phrase) {
-			names = append(names, name)
-		}
+	if kubetext.ExceedsVolumeLimit(message) {
+		names = append(names, anyVolume)
+	}
+	if kubetext.ConflictsWithOtherPods(message) {
+		names = append(names, anyNeighbour)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-var exceededQuota = regexp.MustCompile(`exceeded quota: \S+, requested: (\S+), used: \S+, limited: (\S+)`)
-
 // quotaLacks returns the resources that a quota's rejection names. It returns none if the pod
 // alone exceeds a limit, and anyPod if the message has an unknown format.
 func quotaLacks(message string) (names []corev1.ResourceName) {
 	unknown := []corev1.ResourceName{anyPod}
-	match := exceededQuota.FindStringSubmatch(message)
-	if match == nil {
+	rejection, ok := kubetext.ParseQuotaRejection(message)
+	if !ok {
 		return unknown
 	}
-	requested, limited := parseQuantities(match[1]), parseQuantities(match[2])
+	requested, limited := kubetext.ParseQuantities(rejection.Requested), kubetext.ParseQuantities(rejection.Limited)
 	if len(requested) == 0 {
 		return unknown
 	}
@@ -236,23 +217,3 @@ func quotaLacks(message string) (names []corev1.ResourceName) {
 	slices.Sort(names)
 	return slices.Compact(names)
 }
-
-// parseQuantities parses a list such as "pods=1,requests.cpu=500m". It returns nil for other text.
-func parseQuantities(list string) map[string]resource.Quantity {
-	quantities := map[string]resource.Quantity{}
-	for item := range strings.SplitSeq(list, ",") {
-		name, value, _ := strings.Cut(item, "=")
-		if !plainQuantity.MatchString(value) {
-			return nil
-		}
-		quantity, err := resource.ParseQuantity(value)
-		if err != nil {
-			return nil
-		}
-		quantities[name] = quantity
-	}
-	return quantities
-}
-
-// plainQuantity excludes a large exponent, which would take minutes to parse or compare.
-var plainQuantity = regexp.MustCompile(`^\d{1,30}([a-zA-Z]{0,2}|e-?\d{1,2})$`)

@@ -17,7 +17,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"millrace/crds"
-	"millrace/internal/engine/rejection"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/variables"
@@ -141,7 +141,7 @@ func (a adoptPod) Perform(ctx context.Context, p *taskrun.Pass) (replan bool, er
 		p.SetPod(adopted)
 		return false, nil
 	case call.UnlessGone(err) == nil:
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		p.Notes.Put(adoptionError{fmt.Errorf("the API server rejected its adoption: %w", err)})
 	default:
 		return false, err

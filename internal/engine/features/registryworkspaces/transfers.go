@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/status"
@@ -106,7 +107,7 @@ func transferOfPod(pod *corev1.Pod) unfinished {
 	pull := pullStatus(pod)
 	pullFailed := pull.State.Terminated != nil && pull.State.Terminated.ExitCode != 0
 	// Pulled files use ephemeral storage, so blame the pull if the pod was evicted for using too much of it.
-	if pullFailed && pod.Status.Reason == status.ReasonEvicted && strings.Contains(pod.Status.Message, "ephemeral") {
+	if pullFailed && pod.Status.Reason == status.ReasonEvicted && kubetext.BlamesEphemeralStorage(pod.Status.Message) {
 		return unfinished{
 			Container: layout.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",
 		}

@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
@@ -87,13 +87,11 @@ func (pl *Planner) checkPendingPodClaims(runStatus crds.TaskRunStatus, p Plan) P
 // scheduler can take minutes to notice a deleted PVC.
 func possiblyLostClaims(pod *corev1.Pod, clock Clock, claims []string) []string {
 	message := status.UnschedulableMessage(pod)
-	awaitsVolume := pod.Spec.NodeName == "" && (message == "" || strings.Contains(message, "unbound immediate PersistentVolumeClaims"))
+	awaitsVolume := pod.Spec.NodeName == "" && (message == "" || kubetext.AwaitsUnboundClaim(message))
 	if awaitsVolume && !clock.Now.Before(clock.pendingReportTime(pod)) {
 		return claims
 	}
-	return slices.DeleteFunc(claims, func(name string) bool {
-		return !strings.Contains(message, fmt.Sprintf("persistentvolumeclaim %q", name))
-	})
+	return collect.Filter(claims, func(name string) bool { return kubetext.BlamesClaim(message, name) })
 }
 
 func claimLostError(run *crds.TaskRun, claim string) *failure.Error {

@@ -3,7 +3,6 @@ package planner
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/status"
@@ -48,11 +48,11 @@ func (pl *Planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 			pl.WithCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, "tried to create pod, but it failed with ResourceQuotaConflictError")))
 		p.Requeue = time.Second
 		return p
-	case IsQuotaExceeded(err):
+	case kubetext.IsQuotaExceeded(err):
 		return pl.awaitQuota(runStatus, err)
-	case rejection.WebhookAway(err), IsOutage(err):
+	case kubetext.IsWebhookUnavailable(err), IsOutage(err):
 		return pl.retryRejectedCreate(kind, runStatus, pl.Clock.retryDelay())
-	case IsPodSecurityViolation(err):
+	case kubetext.IsPodSecurityViolation(err):
 		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
 	case rejection.MayBeLifted(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) && pl.Clock.Now.Before(failAt):
 		message := kind + retriedUntilText + failAt.UTC().Format(time.RFC3339) + ": " + err.Error()
@@ -100,9 +100,9 @@ func (c Clock) rejectionDeadline() time.Time {
 // IsOutage reports whether the API server rejected a create because of the cluster's state or the controller's
 // permissions, rather than because of the run.
 func IsOutage(err error) bool {
-	return apierrors.IsUnauthorized(err) || apierrors.IsConflict(err) || apierrors.IsForbidden(err) &&
-		slices.ContainsFunc([]string{"status unknown for quota", "cannot create resource", "not yet ready to handle request"},
-			func(phrase string) bool { return strings.Contains(err.Error(), phrase) })
+	clusterIsBusy := apierrors.IsConflict(err) || kubetext.IsQuotaUnknown(err) || kubetext.IsAdmissionNotReady(err)
+	controllerLacksAccess := apierrors.IsUnauthorized(err) || kubetext.LacksCreatePermission(err)
+	return clusterIsBusy || controllerLacksAccess
 }
 
 // awaitQuota clears the start time, so that waiting for quota does not count against the timeout.
@@ -125,24 +125,18 @@ func isQuotaConflict(err error) bool {
 	return s.Reason == metav1.StatusReasonConflict && s.Details != nil && s.Details.Kind == "resourcequotas"
 }
 
-// IsQuotaExceeded reports whether a ResourceQuota caused a rejection.
-func IsQuotaExceeded(err error) bool {
-	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
-}
+// IsQuotaExceeded is [kubetext.IsQuotaExceeded].
+func IsQuotaExceeded(err error) bool { return kubetext.IsQuotaExceeded(err) }
 
-// IsPodSecurityViolation reports whether Pod Security admission or an OpenShift SCC caused a rejection.
-func IsPodSecurityViolation(err error) bool {
-	return apierrors.IsForbidden(err) &&
-		(strings.Contains(err.Error(), "violates PodSecurity") || strings.Contains(err.Error(), "security context constraint"))
-}
+// IsPodSecurityViolation is [kubetext.IsPodSecurityViolation].
+func IsPodSecurityViolation(err error) bool { return kubetext.IsPodSecurityViolation(err) }
 
 // MayRejectImageVolume reports whether the image volume could be why a pod was rejected. Policy
 // messages are free text, so the caller must confirm by creating a pod without that volume.
 func MayRejectImageVolume(err error) bool {
-	if IsQuotaExceeded(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
-		strings.Contains(err.Error(), "error looking up service account") {
+	if kubetext.IsQuotaExceeded(err) || kubetext.IsServiceAccountMissing(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return false
 	}
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) ||
-		strings.Contains(err.Error(), "denied the request")
+	mayBeFromPolicy := apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+	return mayBeFromPolicy || kubetext.IsDeniedByWebhook(err)
 }

@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/formats/layout"
@@ -75,7 +76,7 @@ func (pl *Planner) StopAndAwaitReport(out Outcome, stopped StoppedAttempt) Plan 
 	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusStoppedAttempt: stopped.String()})
 	p := pl.awaitReport(runStatus, &stopped)
 	// A kubelet that waits for a volume sees the stop only after two minutes, but a deletion at once. It reports the pod's end in both cases.
-	if strings.HasPrefix(pl.Events.WarningFor(pl.Pod.UID), "FailedMount: ") && !status.PodStarted(pl.Pod) && status.NeedsStop(pl.Pod) {
+	if kubetext.IsMountWarning(pl.Events.WarningFor(pl.Pod.UID)) && !status.PodStarted(pl.Pod) && status.NeedsStop(pl.Pod) {
 		p.Actions[len(p.Actions)-1] = DeleteIfUnchanged(pl.Pod)
 	}
 	return p

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/formats/layout"
 )
 
@@ -27,12 +28,13 @@ func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) s
 		return "admission removed the image source of volume " + layout.BinVolume
 	case !UsesImageVolume(pod):
 		return ""
-	case strings.Contains(warningEvent, `"`+layout.BinVolume+`" err=no volume plugin matched`):
+	case kubetext.LacksVolumePlugin(warningEvent, layout.BinVolume):
 		return warningEvent
 	}
 	for _, w := range stuckContainers(pod) {
 		pullsEntrypoint := w.isPullError() && w.image != entrypointImage && strings.Contains(w.message, entrypointImage)
-		if (w.reason == reasonCreateError || w.reason == reasonRunError) && isAboutImageVolume(w.message) || pullsEntrypoint {
+		cannotMount := (w.reason == reasonCreateError || w.reason == reasonRunError) && kubetext.BlamesImageVolume(w.message, crds.PathBin)
+		if cannotMount || pullsEntrypoint {
 			return w.reason + ": " + w.message
 		}
 	}
@@ -42,19 +44,6 @@ func ImageVolumeFailure(pod *corev1.Pod, warningEvent, entrypointImage string) s
 		}
 	}
 	return ""
-}
-
-// isAboutImageVolume reports whether a runtime's message blames an image volume. The waiting reason does not show that, because
-// CRI-O and Docker also report a step's own mistakes, such as a mount over a file, as CreateContainerError.
-func isAboutImageVolume(message string) bool {
-	return slices.ContainsFunc([]string{
-		strings.TrimPrefix(crds.PathBin, "/"), // Docker, runc and crun name the mount point, or the entrypoint below it
-		"ImageVolumeMountFailed",              // the CRI's name for the error
-		"failed to mount image volume",        // containerd 2.1 and later
-		`failed to mkdir "":`,                 // earlier versions of containerd, which see a mount without a source
-		"mount.HostPath is empty",             // CRI-O before 1.31, for the same reason
-		"mount image: ",                       // CRI-O 1.31 and 1.32
-	}, func(phrase string) bool { return strings.Contains(message, phrase) })
 }
 
 // ImageVolumeWasStripped reports whether admission removed the source of the entrypoint's image

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
 )
@@ -106,11 +107,10 @@ func (w stuckContainer) gracePeriod(periods GracePeriods) (grace time.Duration, 
 	case reasonCreateError:
 		return periods.CreateContainer, true
 	case reasonConfigError:
-		if strings.Contains(w.message, "context deadline exceeded") {
+		if kubetext.IsRuntimeTimeout(w.message) {
 			return periods.CreateContainer, true
 		}
-		// "failed to sync" is transient: the kubelet has not fetched a Secret yet.
-		return 0, !strings.Contains(w.message, "failed to sync")
+		return 0, !kubetext.AwaitsKubeletCache(w.message)
 	default:
 		return 0, false
 	}
@@ -161,15 +161,15 @@ func StartFailure(pod *corev1.Pod, run *crds.TaskRun, now time.Time, periods Gra
 // SandboxFailure returns an error if warningEvent shows that the node will never create the pod's sandbox, and otherwise nil.
 // The kubelet reports that only in events, and retries until the pod is deleted. Other causes, such as a lack of IP addresses, can pass.
 func SandboxFailure(pod *corev1.Pod, run *crds.TaskRun, warningEvent string) *failure.Error {
-	message, ok := strings.CutPrefix(warningEvent, "FailedCreatePodSandBox: ")
+	message, ok := kubetext.SandboxError(warningEvent)
 	if !ok || !IsPending(pod) || PodStarted(pod) {
 		return nil
 	}
 	var fix string
 	switch {
-	case strings.Contains(message, "too low; should be at least"): // CRI-O
+	case kubetext.IsMemoryLimitTooLow(message):
 		fix = "Raise the memory limits of the steps."
-	case strings.HasSuffix(message, "does not support user namespaces"): // the kubelet appends an error if it could not ask the runtime
+	case kubetext.LacksUserNamespaces(message):
 		fix = "Remove hostUsers from the pod template, or select nodes that support user namespaces."
 	default:
 		return nil
@@ -191,7 +191,7 @@ func PendingCondition(pod *corev1.Pod) (condition crds.Condition, abnormal bool)
 
 func exceedsNodeResources(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Reason == corev1.PodReasonUnschedulable && strings.Contains(c.Message, "Insufficient")
+		return c.Reason == corev1.PodReasonUnschedulable && kubetext.LacksResources(c.Message)
 	})
 }
 
