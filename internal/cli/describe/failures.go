@@ -2,15 +2,16 @@ package describe
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/logsecrets"
 	"millrace/internal/formats/keptlog"
+	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 const podDeleted = "the pod has been deleted"
@@ -23,7 +24,7 @@ func newFailure(t *Task) *Failure {
 func (b *builder) taskRunFailure(t *Task, tr *crds.TaskRun, pod *corev1.Pod) *Failure {
 	f := newFailure(t)
 	f.Pod = tr.Status.PodName
-	if step, ok := runspec.StartFailure(t.Message); ok { // the container has no log
+	if step, ok := runmessage.StartFailure(t.Message); ok { // the container has no log
 		f.Step = step
 		blameStep(t.Steps, step)
 		return f
@@ -68,13 +69,10 @@ func blameStep(steps []*Step, name string) {
 	}
 }
 
-// helperExit matches a message that blames a sidecar or an init container.
-var helperExit = regexp.MustCompile(`^(?:"(sidecar-[^"]+)"|init container failed, "([^"]+)") exited `)
-
 // failedHelper returns the sidecar or init container that failed a TaskRun, or "".
 func failedHelper(t *Task, tr *crds.TaskRun, pod *corev1.Pod) string {
-	if match := helperExit.FindStringSubmatch(t.Message); match != nil {
-		return match[1] + match[2]
+	if container := blamedHelper(t.Message); container != "" {
+		return container
 	}
 	switch crds.TaskRunReason(t.Reason) {
 	case crds.TaskRunReasonSidecarFailed, crds.TaskRunReasonSidecarOOM:
@@ -87,6 +85,19 @@ func failedHelper(t *Task, tr *crds.TaskRun, pod *corev1.Pod) string {
 			return statuses[i].Name
 		}
 	default:
+	}
+	return ""
+}
+
+// blamedHelper returns the sidecar or init container with whose exit a message starts, or "".
+func blamedHelper(message string) string {
+	cause := runmessage.Parse(message)
+	isHelper := strings.HasPrefix(cause.Subject, layout.SidecarPrefix)
+	if cause.Kind == runmessage.InitContainerFailed {
+		cause, isHelper = runmessage.Parse(cause.Subject), true
+	}
+	if cause.Kind == runmessage.Exited && isHelper {
+		return cause.Subject
 	}
 	return ""
 }

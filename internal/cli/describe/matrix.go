@@ -37,7 +37,7 @@ func (p *pipeline) matrix(node *graph.Node, needs []*Task, ready time.Time) *Tas
 	}
 	if t.NotStarted = max(0, p.countCombinations(node)-len(t.Tasks)); t.NotStarted > 0 {
 		rest := p.taskWithoutRun(node, needs, ready)
-		t.Detail, states[rest.State] = rest.Detail, true
+		t.Detail, t.notStartedState, states[rest.State] = rest.Detail, rest.State, true
 	}
 	// The matrix has the first of these states that a combination has.
 	for _, t.State = range []State{Running, Starting, Retrying, Queued, Waiting, Failed, Cancelled, Deleted, Skipped, NotRun, Ignored, Succeeded, Reused} {

@@ -16,6 +16,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/rerunplan"
+	"millrace/internal/formats/runmessage"
 	"millrace/internal/formats/runwarning"
 )
 
@@ -220,8 +221,8 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	default:
 		t = &Task{Kind: c.Kind, RunName: c.Name, State: Deleted, Detail: c.Kind + " " + c.Name + " has been deleted"}
 	}
-	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && !strings.Contains(t.Message, crds.TimedOutSuffix) &&
-		!crds.IsWorkspaceFailure(t.Reason) {
+	isIgnorable := !runmessage.ParentTimedOut.In(t.Message) && !crds.IsWorkspaceFailure(t.Reason)
+	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && isIgnorable {
 		t.State = Ignored // only some failures get the reason FailureIgnored
 	}
 	if p.run.IsDone() && !t.State.done() {

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
-	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 	"millrace/test/util/require"
 )
 
@@ -93,7 +93,8 @@ func TestInjectedSidecarIsNamedOnlyWhileTheStepsWaitForIt(t *testing.T) {
 func TestTimeoutBehindAnInjectedSidecarBlamesNoStep(t *testing.T) {
 	c := newCluster(t)
 	f := c.pipelineRun("run", `{tasks: [{name: a}]}`).task("a", 0).scheduled(0).ran(3, 40, 1)
-	f.reports("False", "TaskRunTimeout", "timed out\n"+layout.AwaitsInjected+` "proxy" is not ready`).podDeleted().Status.Steps[0].Terminated.ContainerID = ""
+	f.reports("False", "TaskRunTimeout", "timed out\n"+runmessage.AwaitsInjectedSidecar.Format("proxy")+" is not ready").
+		podDeleted().Status.Steps[0].Terminated.ContainerID = ""
 	s := c.summary("run", 100)
 	require.Equal(t, *s.Tasks[0].Seconds, Seconds{PodStart: 40})
 	require.Equal(t, s.Failures[0].Step, "")

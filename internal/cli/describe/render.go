@@ -10,6 +10,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/formats/runmessage"
 )
 
 type stateStyle struct {
@@ -388,7 +389,8 @@ func (r *renderer) failure(f *Failure) []string {
 		style, title = styleOf(Ignored), title+" (ignored)"
 	}
 	lines := r.wrapped(style.colour, "", style.icon+" "+title, 3)
-	if !r.brief || f.ExitCode == nil || strings.TrimSuffix(f.Message, ": Error") != fmt.Sprintf("%q exited with code %d", f.Container, *f.ExitCode) {
+	repeatsTitle := f.ExitCode != nil && strings.TrimSuffix(f.Message, ": Error") == runmessage.Exited.Format(f.Container, *f.ExitCode)
+	if !r.brief || !repeatsTitle {
 		lines = append(lines, r.wrapped(noColour, "  ", plain(joinNonEmpty(": ", f.Reason, f.Message)), 12)...)
 	}
 	if r.hint != nil && r.hint(f.Message) != "" { // never wrapped, so that it can be copied

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/cli/logs"
 )
 
 // A row is one entry of the table. Its strings are safe to print.
@@ -53,7 +54,10 @@ func taskRow(t *Task) row {
 // shownDetail returns Detail for the text output. It replaces the reason Started, which would contradict the state Queued.
 func (t *Task) shownDetail() string {
 	const started = string(crds.TaskRunReasonStarted)
-	if before, ok := strings.CutSuffix(t.Detail, joinNonEmpty(": ", started, t.Message)); ok && t.State == Queued && t.Reason == started {
+	if t.State != Queued || t.Reason != started {
+		return t.Detail
+	}
+	if before, ok := strings.CutSuffix(t.Detail, logs.ConditionText(crds.Condition{Reason: started, Message: t.Message}, "")); ok {
 		return before + "waiting for the controller to start it"
 	}
 	return t.Detail
@@ -101,7 +105,7 @@ func childNodes(t *Task) []node {
 	}
 	if t.NotStarted > 0 {
 		r := row{name: fmt.Sprintf("%d not started", t.NotStarted), detail: plain(t.Detail)}
-		if !t.State.done() && strings.HasPrefix(r.detail, "for ") {
+		if !t.State.done() && t.notStartedState == Waiting {
 			r.state = Waiting
 		}
 		nodes = append(nodes, node{row: r})

@@ -73,7 +73,8 @@ type Task struct {
 	When     crds.WhenExpressions `json:"when,omitempty"`
 	Retries  int                  `json:"retries,omitempty"` // failed attempts before the current one
 	// NotStarted counts the combinations of a matrix that have no run.
-	NotStarted int `json:"notStarted,omitempty"`
+	NotStarted      int   `json:"notStarted,omitempty"`
+	notStartedState State // the state of those combinations
 
 	// Phases is the timeline, without gaps or overlaps, and Seconds has its totals. A matrix or
 	// pipeline has the phases of its own critical path.

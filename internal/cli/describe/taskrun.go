@@ -18,6 +18,7 @@ import (
 	"millrace/internal/formats/externalqueue"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/retrywait"
+	"millrace/internal/formats/runmessage"
 	"millrace/internal/formats/runwarning"
 	"millrace/internal/formats/stepusage"
 )
@@ -31,7 +32,7 @@ func newRunTask(kind string, c crds.Condition) *Task {
 	case c.Status != corev1.ConditionFalse:
 	case c.Reason == string(crds.TaskRunReasonFailureIgnored):
 		t.State = Ignored
-	case strings.HasSuffix(c.Reason, "Cancelled") && !strings.Contains(c.Message, crds.TimedOutSuffix):
+	case strings.HasSuffix(c.Reason, "Cancelled") && !runmessage.ParentTimedOut.In(c.Message):
 		t.State = Cancelled
 	default:
 		t.State = Failed
@@ -138,9 +139,12 @@ func stopDeletedPod(tr *crds.TaskRun, c crds.Condition) bool {
 	if p := tr.Status.Provenance; c.Status != corev1.ConditionFalse || p != nil && p.FeatureFlags["enableKeepPodOnCancel"] == true {
 		return false
 	}
-	outcome, _ := strings.CutPrefix(c.Message, fmt.Sprintf("TaskRun %q ", tr.Name))
-	return c.Reason == string(crds.TaskRunReasonCancelled) ||
-		strings.HasPrefix(outcome, "was cancelled") || strings.HasPrefix(outcome, "failed to finish within")
+	switch runmessage.Parse(c.Message).Kind {
+	case runmessage.Cancelled, runmessage.TimedOut:
+		return true
+	default:
+		return c.Reason == string(crds.TaskRunReasonCancelled)
+	}
 }
 
 // scheduledAt returns when the attempt's pod was bound to a node, or zero if it was not. Without the
@@ -187,7 +191,8 @@ func firstCommandStart(tr *crds.TaskRun, attempt crds.TaskRunStatus, pod *corev1
 		// The controller stopped the step while it was still waiting for the sidecars.
 		condition, _ := attempt.Conditions.Get(crds.ConditionSucceeded)
 		declared := len(attempt.Sidecars) > 0 && pod != nil && pod.Annotations[crds.AnnotationReady] == ""
-		if first.Terminated.ContainerID == "" && (declared || strings.Contains(condition.Message, "\n"+layout.AwaitsInjected)) {
+		injected := slices.ContainsFunc(strings.Split(condition.Message, "\n")[1:], runmessage.AwaitsInjectedSidecar.Starts)
+		if first.Terminated.ContainerID == "" && (declared || injected) {
 			return time.Time{}
 		}
 		return started.Time
@@ -273,15 +278,16 @@ func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
 
 // progress returns the state of an unfinished TaskRun, and what it is doing or waiting for.
 func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event) (State, string) {
+	cause := runmessage.Parse(t.Message)
 	switch phase := t.Phases[len(t.Phases)-1].Kind; {
-	case tr.IsCancelled() && !strings.HasPrefix(t.Message, `node "`):
+	case tr.IsCancelled() && cause.Kind != runmessage.AboutNode:
 		return Running, t.waitsFor(logs.RoutineWait, "being cancelled")
 	case t.Reason == string(crds.TaskRunReasonToBeRetried):
 		return Retrying, fmt.Sprintf("attempt %d of %d failed: %s", t.Retries, tr.Spec.Retries+1, t.Message)
-	case strings.HasPrefix(t.Message, `node "`), // the pod's status may be out of date
-		strings.HasPrefix(t.Message, `"workspace-push" is retrying`):
+	case cause.Kind == runmessage.AboutNode, // the pod's status may be out of date
+		cause.Kind == runmessage.TransferRetrying && cause.Subject == layout.PushContainer:
 		return Running, t.waitsFor(logs.ShortWait, t.Message)
-	case strings.HasPrefix(t.Message, "saving the workspace files"):
+	case cause.Kind == runmessage.SavingFiles:
 		return Running, t.waitsFor(logs.RoutineWait, t.Message)
 	case phase == Steps:
 		return Running, t.stepsDetail(pod)
@@ -316,8 +322,9 @@ func startDetail(t *Task, tr *crds.TaskRun, activity string) string {
 		}
 	}
 	const normal = "waiting for the pod's containers"
+	isNormalStart := t.Message == "" || t.Message == runmessage.PodPending || runmessage.PodConditionUnmet.Starts(t.Message)
 	switch isRunning := t.Reason == string(crds.TaskRunReasonRunning); {
-	case t.Message != "" && t.Message != "Pending" && !isRunning && !strings.HasPrefix(t.Message, "pod status "): // the others describe a normal start
+	case !isNormalStart && !isRunning:
 		return t.Message
 	case activity != "" || isRunning:
 		return t.waitsFor(logs.RoutineWait, cmp.Or(activity, normal))
@@ -347,13 +354,10 @@ func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) st
 
 // cancelDetail shortens the status message of a cancelled child.
 func cancelDetail(message string) string {
-	if strings.HasSuffix(message, "it belongs to has been cancelled.") {
+	if runmessage.ParentCancelled.In(message) {
 		return "" // the summary's first line already says so
 	}
-	if _, cause, ok := strings.Cut(message, "Run cancelled "); ok {
-		return strings.TrimPrefix(strings.TrimSuffix(cause, "."), "as ")
-	}
-	return message
+	return runmessage.WhyCancelled(message)
 }
 
 // customRun describes a custom task. It has no pod, so its whole work counts as steps.

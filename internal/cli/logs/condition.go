@@ -1,10 +1,9 @@
 package logs
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,8 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/formats/runmessage"
 )
 
 // RoutineWait is how long a run may wait for its volumes and its pod before the user is told about the wait.
@@ -22,16 +23,22 @@ const RoutineWait = 30 * time.Second
 // ShortWait is how long any other wait may last before the user is told about it.
 const ShortWait = 5 * time.Second
 
-// routineMessage matches the condition messages that are normal while a run's volumes are provisioned and its pod starts.
-var routineMessage = regexp.MustCompile(`^(Pending)?$|unbound immediate PersistentVolumeClaims|"VolumeBinding"` +
-	`|^pod status "(Initialized|Ready|PodReadyToStart)`)
-
 // QuietPeriod returns how long a run must wait with condition c before the condition is shown to the user.
 func QuietPeriod(c crds.Condition) time.Duration {
-	if c.Reason == string(crds.TaskRunReasonStarted) || c.Reason == string(crds.TaskRunReasonPending) && routineMessage.MatchString(c.Message) {
+	if c.Reason == string(crds.TaskRunReasonStarted) || c.Reason == string(crds.TaskRunReasonPending) && isRoutine(c.Message) {
 		return RoutineWait
 	}
 	return ShortWait
+}
+
+// isRoutine reports whether a pending run's message is normal while its volumes are provisioned and its pod starts.
+func isRoutine(message string) bool {
+	saysNothing := message == "" || message == runmessage.PodPending
+	awaitsVolume := kubetext.AwaitsUnboundClaim(message) || kubetext.IsFromVolumeBinding(message)
+	cause := runmessage.Parse(message)
+	startupConditions := []corev1.PodConditionType{corev1.PodReadyToStartContainers, corev1.PodInitialized, corev1.PodReady}
+	podIsStarting := cause.Kind == runmessage.PodConditionUnmet && slices.Contains(startupConditions, corev1.PodConditionType(cause.Subject))
+	return saysNothing || awaitsVolume || podIsStarting
 }
 
 // waitAndReport is waitForChange, but reports the condition of a run that is slow to start running.
@@ -129,7 +136,7 @@ func ConditionText(c crds.Condition, namespace string) string {
 	switch {
 	case c.Reason == "":
 		return "no controller has reported a status"
-	case c.Reason == string(crds.TaskRunReasonPending) && cmp.Or(c.Message, c.Reason) == c.Reason: // Tekton's condition for a pod that gives no reason
+	case c.Reason == string(crds.TaskRunReasonPending) && (c.Message == "" || c.Message == runmessage.PodPending):
 		return "its pod is still being scheduled or started; if this lasts, run kubectl get events -n " + namespace
 	case c.Message == "":
 		return c.Reason

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/formats/runmessage"
 )
 
 // maxParallelReads limits the concurrent requests for the children of one PipelineRun.
@@ -143,7 +144,7 @@ func (p *logPrinter) printFailedRun(ctx context.Context, f failedRun) {
 // failedStepContainer returns the container of the first step that failed the run, or "" if none
 // did. Skipped steps also have a non-zero exit code, but never ran.
 func failedStepContainer(run *crds.TaskRun) string {
-	if _, ok := runspec.StartFailure(run.Succeeded().Message); ok { // the container that failed has no log
+	if _, ok := runmessage.StartFailure(run.Succeeded().Message); ok { // the container that failed has no log
 		return ""
 	}
 	for _, step := range run.Status.Steps {

@@ -2,7 +2,6 @@ package runspec
 
 import (
 	"cmp"
-	"regexp"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -44,21 +43,6 @@ func Combination(parent *crds.PipelineRun, child metav1.Object) map[string]strin
 		return values
 	}
 	return nil
-}
-
-// startFailure matches the messages of Millrace and Tekton about a container that cannot start. The reason is not enough, because
-// "onError: continue" overwrites it.
-var startFailure = regexp.MustCompile(`^(?:the (?:step "([^"]*)"|[a-z ]+ "[^"]*") in TaskRun "[^"]*" failed to (?:pull|start)` +
-	`|Failed to create pod due to config error(?:: step "([^"]*)")?)`)
-
-// StartFailure reports whether a TaskRun failed because a container could not start, and returns the step if the message names one.
-// The states of the steps are then misleading: the controller stops all steps, so the first one seems to have failed.
-func StartFailure(message string) (step string, ok bool) {
-	match := startFailure.FindStringSubmatch(message)
-	if match == nil {
-		return "", false
-	}
-	return match[1] + match[2], true
 }
 
 // IsRun reports whether an owner is a PipelineRun or a TaskRun.

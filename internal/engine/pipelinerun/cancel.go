@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/formats/pac"
+	"millrace/internal/formats/runmessage"
 	"millrace/reconcile/call"
 )
 
@@ -60,7 +61,7 @@ func (p *Pass) showFirstFailure(cancels []*cancellation) (wait time.Duration) {
 		return 0
 	}
 	for _, c := range cancels {
-		if strings.Contains(c.Message, crds.AnnotationFailFast) {
+		if runmessage.SiblingFailed.In(c.Message) {
 			c.Message += fmt.Sprintf(" Its failure: %s: %.300s.", failed.Succeeded().Reason, strings.TrimSpace(failed.Succeeded().Message))
 		}
 	}

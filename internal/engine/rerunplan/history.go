@@ -2,9 +2,7 @@ package rerunplan
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +12,7 @@ import (
 	"millrace/internal/api/graph"
 	"millrace/internal/engine/lostfiles"
 	"millrace/internal/engine/variables"
+	"millrace/internal/formats/runmessage"
 	"millrace/internal/formats/velero"
 )
 
@@ -128,7 +127,7 @@ func readTaskHistories(source *crds.PipelineRun, g *graph.Graph, get Getter) ([]
 		tasks[i] = t
 	}
 	for _, skip := range source.Status.SkippedTasks {
-		if i, ok := g.Find(skip.Name); ok && !strings.HasPrefix(string(skip.Reason), reuseReasonPrefix) {
+		if i, ok := g.Find(skip.Name); ok && !runmessage.SkippedForReuse.Starts(string(skip.Reason)) {
 			tasks[i].skipReason = skip.Reason
 		}
 	}
@@ -214,22 +213,15 @@ func getChild(parent *crds.PipelineRun, ref crds.ChildStatusReference, get Gette
 	return r, nil
 }
 
-// failureCountsPattern extracts the failed and cancelled task counts from a failed run's message.
-// It does not match a message that names a deleted child, because that child may have succeeded.
-var failureCountsPattern = regexp.MustCompile(`^Tasks Completed: \d+ \(Failed: (\d+)(?: \(Ignored: \d+\))?, Cancelled (\d+)\), Skipped: \d+` +
-	`($|; (reused|repeated|fail-fast:|timeouts\.finally:) )`)
-
 // inferDeletedChildFailures marks deleted children as failed if nothing else explains the failure
 // count in the source run's message.
 func inferDeletedChildFailures(source *crds.PipelineRun, tasks []*task) {
 	c := source.Succeeded()
-	counts := failureCountsPattern.FindStringSubmatch(c.Message)
-	if counts == nil || c.Reason != string(crds.PipelineRunReasonFailed) {
+	counts, ok := runmessage.ReliableTaskCounts(c.Message)
+	if !ok || c.Reason != string(crds.PipelineRunReasonFailed) {
 		return
 	}
-	failed, _ := strconv.Atoi(counts[1])
-	cancelled, _ := strconv.Atoi(counts[2])
-	unexplained := failed + cancelled
+	unexplained := counts.Failed + counts.Cancelled
 	var unknown []*task
 	for _, t := range tasks {
 		if len(t.failedChildren) > 0 {

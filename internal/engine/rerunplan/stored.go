@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"millrace/crds"
+	"millrace/internal/formats/runmessage"
 )
 
 // Children are the reused children of earlier runs, by pipeline task. A rerun omits them from
@@ -42,10 +43,8 @@ func Stored(run *crds.PipelineRun) (p Plan, err error) {
 	return p, nil
 }
 
-const reuseReasonPrefix = "Reused from PipelineRun "
-
 // ReuseReason returns a reused task's reason in status.skippedTasks. It names the run that has the
 // task's logs. children must not be empty.
 func ReuseReason(children []Child) crds.SkippingReason {
-	return crds.SkippingReason(reuseReasonPrefix + children[len(children)-1].PipelineRun)
+	return crds.SkippingReason(runmessage.SkippedForReuse.Format(children[len(children)-1].PipelineRun))
 }

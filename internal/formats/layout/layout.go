@@ -51,10 +51,6 @@ func IsInjected(container string) bool {
 	return !IsStep(container) && !IsTrailing(container) && !strings.HasPrefix(container, SidecarPrefix)
 }
 
-// AwaitsInjected is in the message of a run whose steps wait for an injected sidecar, or did when it was stopped. The pod is then gone,
-// so "millrace describe" has no other sign that no step has run.
-const AwaitsInjected = "no step has started, because the injected sidecar"
-
 // Parts of the entrypoint's command line. Package status looks for them in a pod's spec.
 const (
 	Entrypoint       = crds.PathBin + "/entrypoint"

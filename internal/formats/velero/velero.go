@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/formats/runmessage"
 )
 
 // LabelRestore names the restore that created an object.
@@ -31,6 +32,6 @@ func Restored(run metav1.Object) bool {
 
 // Message says why a restored run does not execute.
 func Message(run metav1.Object) string {
-	return "the Velero restore \"" + run.GetLabels()[LabelRestore] + "\" created this run from a backup, so it does not execute again; " +
+	return runmessage.Restored.Format(run.GetLabels()[LabelRestore]) + ", so it does not execute again; " +
 		"to repeat it, rerun it, or create a copy without the label " + LabelRestore
 }

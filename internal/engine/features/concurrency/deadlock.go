@@ -9,9 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/formats/runmessage"
 )
-
-const deadlockMessagePrefix = "Deadlock: "
 
 // A blockedHolder is a run that holds a slot and cannot complete, because one of its descendants is
 // queued in another group.
@@ -50,13 +49,13 @@ func (g *Groups) deadlockMessageLocked(group groupKey) string {
 	for _, key := range slices.SortedFunc(maps.Keys(stuck), func(a, b groupKey) int { return strings.Compare(a.nameHash, b.nameHash) }) {
 		for _, d := range stuck[key] {
 			waits = append(waits, fmt.Sprintf("%s holds %q and waits for %q", d.slotHolder.kindAndName(), d.slotHolder.Group, d.queuedDescendant.Group))
-			if !strings.HasPrefix(d.queuedDescendant.conditionMessage, deadlockMessagePrefix) {
+			if !runmessage.Deadlock.Starts(d.queuedDescendant.conditionMessage) {
 				d.queuedDescendant.kind.enqueueRun(d.queuedDescendant.key)
 			}
 		}
 	}
-	return deadlockMessagePrefix + "concurrency groups wait for each other in a cycle: " + joinFirstFewSorted(waits) +
-		". Cancel one of these runs, and make all pipelines take the groups in the same order"
+	return runmessage.Deadlock.Format("concurrency groups wait for each other in a cycle: " + joinFirstFewSorted(waits) +
+		". Cancel one of these runs, and make all pipelines take the groups in the same order")
 }
 
 // blockedHoldersLocked returns the slot holders of a group that wait for a queued descendant.
@@ -76,7 +75,7 @@ func (g *Groups) blockedHoldersLocked(group groupKey, queues map[groupKey]queue)
 			uid, _ := descendant.Label(crds.LabelSlot + group.nameHash)
 			holder, waiter := memberOf(group, types.UID(uid)), memberOf(waitsIn, descendant.UID())
 			if holder != nil && holder.holdsSlot() && waiter != nil && waiter.isWaiting() && waiter.rootRunUID == holder.rootRunUID {
-				all = append(all, blockedHolder{holder, waiter, waitsIn})
+				all = append(all, blockedHolder{slotHolder: holder, queuedDescendant: waiter, descendantGroup: waitsIn})
 			}
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-)
 
-const heldWhenQueuedMessageSuffix = " when this run was queued"
+	"millrace/internal/formats/runmessage"
+)
 
 // groupFullMessageLocked returns a queued run's condition message, naming the slot holders.
 //
@@ -19,7 +19,7 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 		}
 	}
 	head := q.oldestWaiting()
-	if m != head && strings.Contains(m.conditionMessage, heldWhenQueuedMessageSuffix) {
+	if m != head && runmessage.HeldWhenQueued.In(m.conditionMessage) {
 		return m.conditionMessage
 	}
 	var holders []string
@@ -40,7 +40,7 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 	}
 	held := "held by " + joinFirstFewSorted(holders)
 	if m != head {
-		held += heldWhenQueuedMessageSuffix
+		held += runmessage.HeldWhenQueued.Format()
 	}
 	if why := q.whySpared(m); m.Cancel && why != "" {
 		held += "; " + why

@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/runclient"
 	"millrace/internal/formats/externalqueue"
 	"millrace/internal/formats/origin"
+	"millrace/internal/formats/runmessage"
 	"millrace/reconcile/call"
 	"millrace/wire"
 )
@@ -165,7 +166,7 @@ func (s *cacheAndClient) waitForCache(ctx context.Context, namespace, selector s
 
 // cancelRun cancels the run m. It fails with a conflict if the run has changed since it was cached.
 func (s *runKind) cancelRun(ctx context.Context, m member, supersededBy string) error {
-	message := fmt.Sprintf("Superseded by %q in concurrency group %q.", supersededBy, m.Group)
+	message := runmessage.Superseded.Format(supersededBy, m.Group)
 	metadata := map[string]any{"uid": m.UID, "resourceVersion": m.resourceVersion}
 	spec := map[string]any{"status": crds.TaskRunSpecStatusCancelled, "statusMessage": message}
 	if s.cache.Name() == crds.ResourcePipelineRuns {

@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/transfer"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // unfinished describes a pull or push that is running or has failed.
@@ -39,7 +40,7 @@ func (u unfinished) Retrying(cause string) (crds.TaskRunReason, string) {
 	if u.Container == layout.PullContainer {
 		reason = crds.TaskRunReasonPending
 	}
-	return reason, fmt.Sprintf("%q is retrying after an error: %s", u.Container, u.explain(cause))
+	return reason, runmessage.TransferRetrying.Format(u.Container, u.explain(cause))
 }
 
 // Interrupted returns the text to append to the message of an attempt that is cancelled or times out during the pull or push.

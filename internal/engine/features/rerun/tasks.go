@@ -19,6 +19,7 @@ import (
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/pipelinerun/runstatus"
 	"millrace/internal/engine/rerunplan"
+	"millrace/internal/formats/runmessage"
 )
 
 // loadRerun reads from a run's status which children of the earlier run are reused. The DAG's note is that rerunplan.Plan.
@@ -162,17 +163,17 @@ func describeReuse(b *runstatus.Builder, stored rerunplan.Plan, withheld []crds.
 			}
 		}
 		source := cmp.Or(b.Run.Status.Annotations[crds.StatusContinues], b.Run.Annotations[crds.AnnotationRerunOf])
-		message += fmt.Sprintf("; reused from PipelineRun %q: %s", source, collect.List(names))
+		message += runmessage.ReusedTasks.Format(source, collect.List(names))
 	}
 	if why := b.Run.Status.Annotations[crds.StatusNotReused]; why != "" {
-		message += "; reused nothing: " + why
+		message += runmessage.ReusedNothing.Format(why)
 	}
 	repeats := make([]string, 0, len(stored.Steps))
 	for _, step := range stored.Steps {
 		repeats = append(repeats, fmt.Sprintf("%s (%s)", step.Task, step.Reason))
 	}
 	if len(repeats) > 0 {
-		message += "; repeated after success: " + collect.List(repeats)
+		message += runmessage.RepeatedTasks.Format(collect.List(repeats))
 	}
 	if len(withheld) > 0 {
 		names := make([]string, len(withheld))

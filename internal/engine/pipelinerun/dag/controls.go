@@ -7,6 +7,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/engine/controls"
+	"millrace/internal/formats/runmessage"
 )
 
 // loadControls reads from the run's status its fail-fast setting, its parallelism limits, and the task that triggered fail fast.
@@ -151,5 +152,5 @@ func DescribeFirstFailure(d *DAG) string {
 	if d.FailedFirst == "" {
 		return ""
 	}
-	return fmt.Sprintf("; fail-fast: task %q failed first", d.FailedFirst)
+	return runmessage.FailedFast.Format(d.FailedFirst)
 }

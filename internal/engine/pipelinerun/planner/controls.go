@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"fmt"
 	"slices"
 
 	"millrace/crds"
@@ -9,6 +8,7 @@ import (
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/runstatus"
+	"millrace/internal/formats/runmessage"
 )
 
 // unstoredDecisions returns the status annotations that the controls need to store before any child
@@ -62,7 +62,7 @@ func (p *Planner) lookUpAllChildren(plan Plan) Plan {
 
 // siblingFailedMessage returns the status message of a child that fail fast cancels.
 func siblingFailedMessage(failedTask string) string {
-	return fmt.Sprintf("TaskRun cancelled as task %q failed (%s).", failedTask, crds.AnnotationFailFast)
+	return runmessage.SiblingFailed.Format(failedTask)
 }
 
 // leavesChildrenRunning reports whether, as in Tekton, this failure lets running children finish.

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"millrace/crds"
@@ -11,13 +10,13 @@ import (
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
 	"millrace/internal/engine/placement"
+	"millrace/internal/formats/runmessage"
 )
 
-// Tekton's status messages for a cancelled child. stopChildActions replaces "TaskRun" with its
-// kind.
+// Tekton's status messages for a cancelled child. stopChildActions puts the child's kind in front.
 const (
-	messageCancelled = "TaskRun cancelled as the PipelineRun it belongs to has been cancelled."
-	messageTimedOut  = "TaskRun cancelled " + crds.TimedOutSuffix
+	messageCancelled = string(runmessage.ParentCancelled)
+	messageTimedOut  = string(runmessage.ParentTimedOut)
 )
 
 // skipsFinally reports whether a run of Pipelines-as-Code was cancelled without its finally tasks; see crds.AnnotationSkipFinally.
@@ -34,7 +33,7 @@ func stopChildActions(c *dag.Child, specStatus crds.PipelineRunSpecStatus, messa
 	if !isRunning || c.Cancelled || c.Deleting {
 		return nil
 	}
-	a := CancelChild{Kind: c.Kind, Name: c.Name, UID: c.UID, Version: c.Version, Message: c.Kind + strings.TrimPrefix(message, crds.KindTaskRun)}
+	a := CancelChild{Kind: c.Kind, Name: c.Name, UID: c.UID, Version: c.Version, Message: c.Kind + " " + message}
 	if c.Kind == crds.KindPipelineRun {
 		if stopUrgency(c.SpecStatus) >= stopUrgency(specStatus) {
 			return nil

@@ -8,6 +8,7 @@ import (
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/failure"
 	"millrace/internal/engine/pipelinerun/runinfo"
+	"millrace/internal/formats/runmessage"
 )
 
 // Blocked describes create requests that the API server rejected and that will be retried.
@@ -102,11 +103,9 @@ func (b *Builder) runningCondition(n taskCounts, blocked Blocked) crds.Condition
 }
 
 func (b *Builder) finalCondition(n taskCounts) crds.Condition {
-	failures := fmt.Sprintf("Failed: %d", n.failed+n.ignored)
-	if n.ignored > 0 {
-		failures += fmt.Sprintf(" (Ignored: %d)", n.ignored)
-	}
-	message := fmt.Sprintf("Tasks Completed: %d (%s, Cancelled %d), Skipped: %d", n.completed(), failures, n.cancelled, n.skipped)
+	message := runmessage.TaskCounts{
+		Completed: n.completed(), Failed: n.failed + n.ignored, Ignored: n.ignored, Cancelled: n.cancelled, Skipped: n.skipped,
+	}.String()
 	if n.invalid > 0 {
 		message += fmt.Sprintf(", Failed Validation: %d", n.invalid)
 	}
@@ -156,7 +155,7 @@ func (b *Builder) describeFinallyTimeout() string {
 	if !b.DAG.FinallyTimedOut() {
 		return ""
 	}
-	return fmt.Sprintf("; timeouts.finally: finally tasks failed to finish within %q", runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Finally)
+	return runmessage.FinallyTimedOut.Format(runinfo.TimeoutsOf(b.Run, b.DefaultTimeout).Finally)
 }
 
 func (b *Builder) describeDeletedChildren() string {

@@ -30,7 +30,7 @@ func (o *Observation) PodMayRunSteps() bool {
 }
 
 // withNodeProblem replaces the condition's message if the pod's node is not ready. It keeps the reason, because clients
-// use the reason to decide which actions to offer. The command "millrace describe" depends on how the message starts.
+// use the reason to decide which actions to offer. The message must start with the problem, a runmessage.AboutNode.
 func (o *Observation) withNodeProblem(condition crds.Condition) crds.Condition {
 	if problem := o.NodeProblem(); problem != "" {
 		until := "the node is ready, deleted or tainted out-of-service"

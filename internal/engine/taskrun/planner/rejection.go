@@ -3,7 +3,6 @@ package planner
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,6 +15,7 @@ import (
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/timing"
+	"millrace/internal/formats/runmessage"
 )
 
 // rejectionGracePeriod is how long an attempt waits after the API server rejects its pod or PVC. It gives a user time to fix the cause, for
@@ -55,7 +55,7 @@ func (pl *Planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	case kubetext.IsPodSecurityViolation(err):
 		return pl.failAttempt(&failure.Error{Reason: crds.TaskRunReasonPodAdmissionFailed, Message: err.Error()})
 	case rejection.MayBeLifted(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) && pl.Clock.Now.Before(failAt):
-		message := kind + retriedUntilText + failAt.UTC().Format(time.RFC3339) + ": " + err.Error()
+		message := runmessage.CreateRetriedUntil(kind, failAt, err)
 		return pl.reportRejectedCreate(kind, message, runStatus, min(pl.Clock.retryDelay(), failAt.Sub(pl.Clock.Now)))
 	case isClaim:
 		return pl.failAttempt(failure.Newf(crds.TaskRunReasonCouldntCreateWorkspacePVC,
@@ -65,17 +65,15 @@ func (pl *Planner) handlePodRejection(runStatus crds.TaskRunStatus) Plan {
 	}
 }
 
-const (
-	createRejectedText = " creation was rejected and will be retried: "
-	retriedUntilText   = " creation was rejected and will be retried until "
-)
+const kindResolutionRequest = "ResolutionRequest"
 
 func (pl *Planner) reportsRejectedRequest() bool {
-	return strings.HasPrefix(pl.Run.Succeeded().Message, "ResolutionRequest"+createRejectedText)
+	cause := runmessage.Parse(pl.Run.Succeeded().Message)
+	return cause.Kind == runmessage.CreateRetried && cause.Subject == kindResolutionRequest
 }
 
 func (pl *Planner) retryRejectedCreate(kind string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
-	return pl.reportRejectedCreate(kind, kind+createRejectedText+pl.CreateErr.Error(), runStatus, after)
+	return pl.reportRejectedCreate(kind, runmessage.CreateRetried.Format(kind, pl.CreateErr), runStatus, after)
 }
 
 func (pl *Planner) reportRejectedCreate(kind, message string, runStatus crds.TaskRunStatus, after time.Duration) Plan {
@@ -88,9 +86,7 @@ func (pl *Planner) reportRejectedCreate(kind, message string, runStatus crds.Tas
 // message of the run's condition, so a controller restart does not move it.
 func (c Clock) rejectionDeadline() time.Time {
 	if condition := c.run.Succeeded(); condition.Reason == string(crds.TaskRunReasonPending) {
-		_, rest, _ := strings.Cut(condition.Message, retriedUntilText)
-		text, _, _ := strings.Cut(rest, ": ")
-		if deadline, err := time.Parse(time.RFC3339, text); err == nil {
+		if deadline, ok := runmessage.RetryDeadline(condition.Message); ok {
 			return deadline
 		}
 	}

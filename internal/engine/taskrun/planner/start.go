@@ -203,7 +203,7 @@ func (pl *Planner) requeueOrFailAttempt(why string, runStatus crds.TaskRunStatus
 func (pl *Planner) AwaitResolver(reason crds.TaskRunReason, subject string, pending ...resolution.Outcome) Plan {
 	if pl.CreateErr != nil {
 		if rejection.MayBeLifted(pl.CreateErr) {
-			return pl.retryRejectedCreate("ResolutionRequest", pl.Run.Status, pl.Clock.retryDelay())
+			return pl.retryRejectedCreate(kindResolutionRequest, pl.Run.Status, pl.Clock.retryDelay())
 		}
 		return pl.failAttempt(failure.Unresolved("error requesting remote resource: %v", pl.CreateErr))
 	}

@@ -1,13 +1,13 @@
 package planner
 
 import (
-	"fmt"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/runmessage"
 )
 
 // StopAttempt ends a cancelled or timed-out attempt. Only a timeout may be retried. Unless it waits for the
@@ -116,7 +116,8 @@ func (pl *Planner) cleanUpCompletedRun() Plan {
 func (pl *Planner) StopReason() (crds.TaskRunReason, string) {
 	reason, message := crds.TaskRunReasonTimedOut, pl.timeoutMessage()
 	if pl.Run.IsCancelled() {
-		reason, message = crds.TaskRunReasonCancelled, strings.TrimSpace(fmt.Sprintf("TaskRun %q was cancelled. %s", pl.Run.Name, pl.Run.Spec.StatusMessage))
+		reason = crds.TaskRunReasonCancelled
+		message = strings.TrimSpace(runmessage.Cancelled.Format(pl.Run.Name) + ". " + string(pl.Run.Spec.StatusMessage))
 	}
 	if pl.OwnsPod() { // the pod is about to be deleted, and with it the only trace of an injected sidecar
 		message = strings.TrimSuffix(message+"\n"+status.InjectedSidecarWait(pl.Pod), "\n")
@@ -125,5 +126,5 @@ func (pl *Planner) StopReason() (crds.TaskRunReason, string) {
 }
 
 func (pl *Planner) timeoutMessage() string {
-	return fmt.Sprintf("TaskRun %q failed to finish within %q", pl.Run.Name, pl.Clock.Timeout)
+	return runmessage.TimedOut.Format(pl.Run.Name, pl.Clock.Timeout)
 }

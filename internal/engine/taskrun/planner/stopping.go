@@ -15,6 +15,7 @@ import (
 	"millrace/internal/engine/controls"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // A timer says nothing about a pod, because the kubelet's report can be late by any amount. So when a timer expires, the planner
@@ -84,9 +85,9 @@ func (pl *Planner) StopAndAwaitReport(out Outcome, stopped StoppedAttempt) Plan 
 
 func (pl *Planner) awaitReport(runStatus crds.TaskRunStatus, stopped *StoppedAttempt) Plan {
 	failure, _, _ := strings.Cut(stopped.Message, "\n")
-	message := fmt.Sprintf("node %q has yet to report how the stopped pod ended: %s", pl.Pod.Spec.NodeName, failure)
+	message := runmessage.AboutNode.Format(pl.Pod.Spec.NodeName, "has yet to report how the stopped pod ended: "+failure)
 	if status.HasContainer(pl.Pod, layout.PushContainer) {
-		message = "saving the workspace files of the stopped attempt: " + stopped.Message
+		message = runmessage.SavingFiles.Format(stopped.Message)
 	}
 	waiting := pl.withNodeProblem(status.InProgress(crds.TaskRunReasonRunning, message))
 	p := pl.PatchStatus("the attempt ends with its pod's last report: "+string(stopped.Reason), pl.WithCondition(runStatus, waiting))

@@ -9,6 +9,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // A pod can start, finish and be deleted while no controller watches it. So the status says that a pod is submitted before the pod
@@ -91,7 +92,7 @@ func (pl *Planner) reportOrReplace(runStatus crds.TaskRunStatus) Plan {
 		return p
 	}
 	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusRefusedPods: strings.Join(refused, " ")})
-	message := fmt.Sprintf("node %q refused the pod, so it is created again: %s", pl.Pod.Spec.NodeName, pl.Pod.Status.Message)
+	message := runmessage.AboutNode.Format(pl.Pod.Spec.NodeName, "refused the pod, so it is created again: "+pl.Pod.Status.Message)
 	p = pl.PatchStatus("the node has refused the pod", pl.WithCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
 	p.Actions, p.Requeue = append(p.Actions, DeleteIfUnchanged(pl.Pod)), pl.Clock.retryDelay()
 	return p

@@ -13,6 +13,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/taskspec"
 	"millrace/internal/engine/timing"
+	"millrace/internal/formats/runmessage"
 )
 
 // updateStatusFromPod reports the progress of the attempt's pod, and ends the attempt when the pod is complete or cannot start.
@@ -177,7 +178,7 @@ func (pl *Planner) awaitPodStart(runStatus crds.TaskRunStatus, failAt time.Time)
 		if pl.Run.HasStarted() && pl.Run.Succeeded().Reason == string(crds.TaskRunReasonStarted) && len(runStatus.RetriesStatus) == 0 {
 			return Plan{Why: "the pod is starting", Requeue: pl.CapDelayIfPodUncached(explainAt.Sub(pl.Clock.Now))}
 		}
-		condition = status.InProgress(crds.TaskRunReasonPending, "Pending")
+		condition = status.InProgress(crds.TaskRunReasonPending, runmessage.PodPending)
 	}
 	if wait := pl.Clock.lateStartWait(pl.Pod); wait > 0 && !abnormal && failAt.IsZero() {
 		return Plan{Why: "the pod has just been scheduled", Requeue: pl.CapDelayIfPodUncached(timing.Soonest(wait, pl.Clock.UntilTimeout(runStatus)))}

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // These reasons come from the kubelet and the entrypoint.
@@ -137,7 +138,7 @@ func failureCause(pod *corev1.Pod) (crds.TaskRunReason, string) {
 	}
 	if reason, message, ok := describeFirstFailedContainer(InitContainerStatuses(pod),
 		crds.TaskRunReasonInitContainerOOM, crds.TaskRunReasonInitContainerFailed); ok {
-		return reason, "init container failed, " + message
+		return reason, runmessage.InitContainerFailed.Format(message)
 	}
 	if r := resultReportingFailure(pod); r != nil {
 		return r.Reason, r.Message
@@ -185,7 +186,7 @@ func ExitMessage(status corev1.ContainerStatus) string {
 	if report.reason == reasonStepTimeout {
 		return fmt.Sprintf("%q exited because the step exceeded the specified timeout limit", status.Name)
 	}
-	message := fmt.Sprintf("%q exited with code %d: %s", status.Name, terminated.ExitCode, terminated.Reason)
+	message := runmessage.Exited.Format(status.Name, terminated.ExitCode) + ": " + terminated.Reason
 	if runtimeMissedExit(status) {
 		message += ": its node or container runtime restarted"
 	}

@@ -1,7 +1,6 @@
 package status
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // reasonNotFound is the kubelet's reason for a container that the runtime does not know.
@@ -69,7 +69,7 @@ func NodeProblem(pod *corev1.Pod, nodeState string) string {
 	if nodeState == "" {
 		return ""
 	}
-	return fmt.Sprintf("node %q %s", pod.Spec.NodeName, nodeState)
+	return runmessage.AboutNode.Format(pod.Spec.NodeName, nodeState)
 }
 
 // MayRunSteps reports whether the pod is bound to a node and has not completed. Even a terminating or pending pod may

@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // sidecarStatuses returns the statuses of the task's sidecars, in the order of the pod's spec.
@@ -97,8 +98,8 @@ func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
 		if last.Reason == ReasonOOMKilled {
 			reason = crds.TaskRunReasonSidecarOOM
 		}
-		return failure.Newf(reason, "%q exited with code %d: %s; it was started %d times, and the steps wait for it",
-			status.Name, last.ExitCode, last.Reason, status.RestartCount+1)
+		return failure.Newf(reason, "%s: %s; it was started %d times, and the steps wait for it",
+			runmessage.Exited.Format(status.Name, last.ExitCode), last.Reason, status.RestartCount+1)
 	}
 	return nil
 }
@@ -171,8 +172,8 @@ func InjectedSidecarWait(pod *corev1.Pod) string {
 	if w := ContainerStatus(pod, name).State.Waiting; w != nil && w.Reason != "" {
 		state = "is waiting with the reason " + w.Reason
 	}
-	return fmt.Sprintf("%s %q %s; if this lasts, check its log and the pod's events, or exempt the run's pods from the injection",
-		layout.AwaitsInjected, name, state)
+	return fmt.Sprintf("%s %s; if this lasts, check its log and the pod's events, or exempt the run's pods from the injection",
+		runmessage.AwaitsInjectedSidecar.Format(name), state)
 }
 
 func isSupervisedSidecar(pod *corev1.Pod, container string) bool {

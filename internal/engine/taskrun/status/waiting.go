@@ -13,6 +13,7 @@ import (
 	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/runmessage"
 )
 
 // GracePeriods limit how long a container may fail to start before its run fails.
@@ -29,24 +30,26 @@ const (
 
 // A stuckContainer describes a waiting container that cannot start.
 type stuckContainer struct {
-	containerKind string // "step", "sidecar" or "init container"
-	name          string // the container's name without the step- or sidecar- prefix
-	image         string
-	reason        string
-	message       string
+	role    string // runmessage.RoleStep, "sidecar" or "init container"
+	name    string // the container's name without the step- or sidecar- prefix
+	image   string
+	reason  string
+	message string
 }
 
 // stuckContainers returns the containers whose waiting reason indicates a problem, steps first.
 func stuckContainers(pod *corev1.Pod) []stuckContainer {
 	var waitingList []stuckContainer
-	add := func(kind, name string, status corev1.ContainerStatus) {
+	add := func(role, name string, status corev1.ContainerStatus) {
 		waiting := status.State.Waiting
 		if waiting != nil && waiting.Reason != "" && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
-			waitingList = append(waitingList, stuckContainer{kind, name, imageFromSpec(pod, status), waiting.Reason, waiting.Message})
+			waitingList = append(waitingList, stuckContainer{
+				role: role, name: name, image: imageFromSpec(pod, status), reason: waiting.Reason, message: waiting.Message,
+			})
 		}
 	}
 	for _, status := range stepStatuses(pod) {
-		add("step", strings.TrimPrefix(status.Name, layout.StepPrefix), status)
+		add(runmessage.RoleStep, strings.TrimPrefix(status.Name, layout.StepPrefix), status)
 	}
 	if !PodStarted(pod) || IsPending(pod) { // once the steps have started, a waiting sidecar is only restarting, so ignore it
 		for _, status := range sidecarStatuses(pod) {
@@ -55,7 +58,7 @@ func stuckContainers(pod *corev1.Pod) []stuckContainer {
 	}
 	for _, status := range InitContainerStatuses(pod) {
 		if step := stepOfInitializer(pod, status); step != "" {
-			add("step", step, status)
+			add(runmessage.RoleStep, step, status)
 		} else {
 			add("init container", status.Name, status)
 		}
@@ -119,16 +122,14 @@ func (w stuckContainer) gracePeriod(periods GracePeriods) (grace time.Duration, 
 func (w stuckContainer) asFailure(run *crds.TaskRun) *failure.Error {
 	switch {
 	case w.isPullError():
-		return failure.Newf(crds.TaskRunReasonImagePullFailed,
-			`the %s %q in TaskRun %q failed to pull the image %q. The pod errored with the message: "%s."`,
-			w.containerKind, w.name, run.Name, w.image, w.message)
+		return failure.Newf(crds.TaskRunReasonImagePullFailed, `%s. The pod errored with the message: "%s."`,
+			runmessage.PullFailed.Format(w.role, w.name, run.Name, w.image), w.message)
 	case w.reason == reasonConfigError:
-		return failure.Newf(crds.TaskRunReasonCreateContainerConfigError,
-			"Failed to create pod due to config error: %s %q: %s", w.containerKind, w.name, w.message)
+		return &failure.Error{Reason: crds.TaskRunReasonCreateContainerConfigError, Message: runmessage.ConfigInvalid.Format(w.role, w.name, w.message)}
 	default:
 		return failure.Newf(crds.TaskRunReasonPodCreationFailed,
-			`the %s %q in TaskRun %q failed to start. The pod errored with the message: "%s." Check its command, workingDir, mounts and memory limit.`,
-			w.containerKind, w.name, run.Name, strings.TrimSpace(w.message))
+			`%s. The pod errored with the message: "%s." Check its command, workingDir, mounts and memory limit.`,
+			runmessage.StartFailed.Format(w.role, w.name, run.Name), strings.TrimSpace(w.message))
 	}
 }
 
@@ -207,15 +208,15 @@ func waitingMessage(pod *corev1.Pod) string {
 				condition.Message = fmt.Sprintf("the node is mounting volumes, setting up the network or pulling images; "+
 					"if this lasts, run kubectl describe pod %s -n %s", pod.Name, pod.Namespace)
 			}
-			return fmt.Sprintf("pod status %q:%q; message: %q", condition.Type, condition.Status, condition.Message)
+			return runmessage.PodConditionUnmet.Format(condition.Type, condition.Status, condition.Message)
 		}
 	}
-	return cmp.Or(pod.Status.Message, "Pending")
+	return cmp.Or(pod.Status.Message, runmessage.PodPending)
 }
 
 func (w stuckContainer) containerName() string {
-	switch w.containerKind {
-	case "step":
+	switch w.role {
+	case runmessage.RoleStep:
 		return layout.StepPrefix + w.name
 	case "sidecar":
 		return layout.SidecarPrefix + w.name
