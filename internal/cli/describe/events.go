@@ -52,8 +52,13 @@ func (c *client) fetchEvents(ctx context.Context, snap *snapshot, namespace stri
 func mayHaveWaitedForProbe(run *crds.TaskRun) bool {
 	status := run.Status
 	stopped := run.Succeeded().Reason == string(crds.TaskRunReasonTimedOut) || run.IsFailed() && run.IsCancelled()
-	return stopped && status.TaskSpec != nil && len(status.Steps) > 0 && (status.Steps[0].Terminated == nil || status.Steps[0].Terminated.ContainerID == "") &&
-		slices.ContainsFunc(status.TaskSpec.Sidecars, func(s crds.Sidecar) bool { return s.ReadinessProbe != nil || s.StartupProbe != nil })
+	if !stopped || status.TaskSpec == nil || len(status.Steps) == 0 {
+		return false
+	}
+	exit := status.Steps[0].Terminated
+	firstStepIsUnfinished := exit == nil || exit.ContainerID == ""
+	hasProbe := func(s crds.Sidecar) bool { return s.ReadinessProbe != nil || s.StartupProbe != nil }
+	return firstStepIsUnfinished && slices.ContainsFunc(status.TaskSpec.Sidecars, hasProbe)
 }
 
 // startActivity returns what the kubelet is doing to start a pod, or "".

@@ -58,7 +58,9 @@ func (l *Live) Render(opts Options, height int, now time.Time, lastLines func(ta
 	defer l.mu.Unlock()
 	if l.summary == nil || l.summed != now.Unix() {
 		l.summary, l.summed = summarize(l.snap, now), now.Unix()
-		if pending, uploading := l.snap.pending(); l.summary.State == Queued && (uploading || pending && !l.refreshed) {
+		pending, uploading := l.snap.pending()
+		isAboutToStart := uploading || pending && !l.refreshed
+		if l.summary.State == Queued && isAboutToStart {
 			l.summary.Detail, l.summary.uploading = "", uploading // the detail's advice is wrong while this process is about to start the run
 		}
 	}

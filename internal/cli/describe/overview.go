@@ -46,7 +46,10 @@ func overviewOf(run metav1.Object, root *Task) Overview {
 	}
 	o.setRevision(run)
 	walkWithRoot(root, "", func(_ string, t *Task) {
-		o.Retried = o.Retried || root.State == Succeeded && t.State == Succeeded && t.Retries > 0
+		passedOnRetry := t.State == Succeeded && t.Retries > 0
+		if root.State == Succeeded && passedOnRetry {
+			o.Retried = true
+		}
 	})
 	return o
 }

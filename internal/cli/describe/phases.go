@@ -99,7 +99,8 @@ func (t *Task) followCriticalPath(candidates []*Task) {
 func lastToComplete(tasks []*Task) *Task {
 	var last *Task
 	for _, t := range tasks {
-		if !t.end.IsZero() && t.State != Waiting && (last == nil || !t.end.Before(last.end)) {
+		hasEnd := !t.end.IsZero() && t.State != Waiting
+		if hasEnd && (last == nil || !t.end.Before(last.end)) {
 			last = t
 		}
 	}

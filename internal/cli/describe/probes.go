@@ -70,7 +70,8 @@ const (
 func (b *builder) blockingProbe(tr *crds.TaskRun) *probeFailure {
 	pod, events, kept := b.pods[tr.Status.PodName], b.events[tr.Status.PodName], tr.Status.Annotations[crds.StatusFailedLog]
 	hasOutput := kept != "" && !strings.HasPrefix(kept, logs.NotStartedMessage)
-	if !mayHaveWaitedForProbe(tr) || hasOutput || pod != nil && pod.Annotations[crds.AnnotationReady] != "" {
+	sidecarsWereReady := pod != nil && pod.Annotations[crds.AnnotationReady] != ""
+	if !mayHaveWaitedForProbe(tr) || hasOutput || sidecarsWereReady {
 		return nil
 	}
 	f := lastProbeFailure(tr, events, "")

@@ -168,7 +168,9 @@ func (r *renderer) heading() []string {
 
 	// A TaskRun's failure is shown below, with its log.
 	explanation := r.shownDetail()
-	if r.Kind == crds.KindPipelineRun && r.State != Queued || r.State == Cancelled && explanation == "" {
+	isStartedPipeline := r.Kind == crds.KindPipelineRun && r.State != Queued
+	cancelledWithoutDetail := r.State == Cancelled && explanation == ""
+	if isStartedPipeline || cancelledWithoutDetail {
 		explanation = joinNonEmpty(": ", r.Reason, r.Message)
 		if strings.EqualFold(r.Reason, styleOf(r.State).word) {
 			explanation = r.Message

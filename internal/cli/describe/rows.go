@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/logs"
 )
 
@@ -127,7 +128,7 @@ func selectCombinations(all []*Task) (shown, hidden []*Task) {
 		}
 		return -1
 	}
-	notable := slices.DeleteFunc(slices.Clone(all), func(t *Task) bool { return rank(t) < 0 })
+	notable := collect.Filter(all, func(t *Task) bool { return rank(t) >= 0 })
 	slices.SortStableFunc(notable, func(a, b *Task) int { return cmp.Compare(rank(a), rank(b)) })
 	notable = notable[:min(len(notable), maxCombinations-1)]
 	if len(notable) == 0 {

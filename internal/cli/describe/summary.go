@@ -135,7 +135,12 @@ const (
 )
 
 func (s State) done() bool {
-	return s != Waiting && s != Queued && s != Starting && s != Running && s != Retrying
+	switch s {
+	case Waiting, Queued, Starting, Running, Retrying:
+		return false
+	default:
+		return true
+	}
 }
 
 // A Step is a step of a TaskRun's current attempt.

@@ -185,7 +185,8 @@ func firstCommandStart(tr *crds.TaskRun, attempt crds.TaskRunStatus, pod *corev1
 		// A container that could not start has the Unix epoch.
 		started := first.Terminated.StartedAt
 		isMadeUp := started.Equal(&first.Terminated.FinishedAt) || started.Equal(&tr.CreationTimestamp)
-		if started.Unix() <= 0 || isMadeUp && first.ImageID == "" && first.Terminated.ContainerID == "" {
+		hadNoContainer := first.ImageID == "" && first.Terminated.ContainerID == ""
+		if started.Unix() <= 0 || isMadeUp && hadNoContainer {
 			return time.Time{}
 		}
 		// The controller stopped the step while it was still waiting for the sidecars.
@@ -261,7 +262,8 @@ func steps(attempt crds.TaskRunStatus, outcome State, start, end time.Time) []*S
 func stepOutcome(status crds.StepState, outcome State) (State, *int32) {
 	exit := status.Terminated
 	code := &exit.ExitCode
-	if exit.ContainerID == "" && exit.Reason != "Error" && exit.Reason != "Completed" && exit.Reason != "OOMKilled" {
+	hasRuntimeReason := exit.Reason == "Error" || exit.Reason == "Completed" || exit.Reason == "OOMKilled"
+	if exit.ContainerID == "" && !hasRuntimeReason {
 		code = nil // the controller stopped the step and made up an exit code
 	}
 	switch {
@@ -308,7 +310,8 @@ func progress(t *Task, tr *crds.TaskRun, pod *corev1.Pod, events []corev1.Event)
 func startedUnreadySidecar(tr *crds.TaskRun, pod *corev1.Pod) string {
 	name := unreadySidecar(pod)
 	isRunning := func(c corev1.ContainerStatus) bool { return sidecarName(c.Name) == name && c.State.Running != nil }
-	if name != "" && (len(tr.Status.Steps) > 0 && tr.Status.Steps[0].Running != nil || slices.ContainsFunc(pod.Status.InitContainerStatuses, isRunning)) {
+	firstStepIsRunning := len(tr.Status.Steps) > 0 && tr.Status.Steps[0].Running != nil
+	if name != "" && (firstStepIsRunning || slices.ContainsFunc(pod.Status.InitContainerStatuses, isRunning)) {
 		return name
 	}
 	return ""
@@ -336,14 +339,16 @@ func startDetail(t *Task, tr *crds.TaskRun, activity string) string {
 // queueDetail explains why a run has not started.
 func queueDetail(t *Task, run metav1.Object, pending bool, managedBy *string) string {
 	queue, uploading := externalqueue.Controller(run), run.GetLabels()[crds.LabelUploading] != ""
+	awaitsQueue := pending && queue != "" && !uploading
+	hasOtherManager := managedBy != nil && *managedBy != "" && *managedBy != crds.ManagedBy
 	switch {
-	case pending && queue != "" && !uploading && runspec.Kind(run) == crds.KindPipelineRun:
+	case awaitsQueue && runspec.Kind(run) == crds.KindPipelineRun:
 		return "waiting for " + queue + " to admit it"
 	case uploading && queue != "", pending && run.GetAnnotations()[crds.AnnotationLocalSource] != "":
 		return "waiting for millrace run to upload its files; if that command has ended, delete this run and use millrace run again"
 	case pending:
 		return "pending: clear spec.status to start it"
-	case t.Reason == "" && managedBy != nil && *managedBy != "" && *managedBy != crds.ManagedBy:
+	case t.Reason == "" && hasOtherManager:
 		return "waiting for the controller that spec.managedBy names: " + *managedBy
 	case t.Reason == "":
 		return "waiting for a controller to start it" + checkController

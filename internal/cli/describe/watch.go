@@ -70,10 +70,11 @@ func (w *watcher) poll(ctx context.Context, target Target) error {
 		pollCtx, cancel := context.WithTimeout(ctx, pollTimeout)
 		s, err := w.client.summary(pollCtx, target, w.now)
 		cancel()
+		wasRecreated := err == nil && last != nil && s.UID != last.UID
 		switch {
 		case ctx.Err() != nil: // the summary may lack pods and logs
 			return context.Cause(ctx)
-		case last != nil && (apierrors.IsNotFound(err) || err == nil && s.UID != last.UID):
+		case last != nil && apierrors.IsNotFound(err), wasRecreated:
 			return fmt.Errorf("%s %s/%s was deleted before it completed", last.Kind, last.Namespace, last.Name)
 		case err == nil:
 			last, lastRead, target.Kind, failing = s, w.now(), s.Kind, false

@@ -89,7 +89,8 @@ type schedulingWait struct{ since time.Time }
 
 func (w *schedulingWait) report(ctx context.Context, p *logPrinter, key types.NamespacedName, run *crds.TaskRun, log *logPosition) {
 	c := run.Succeeded()
-	if p.Progress == nil || log.hasOutput() || run.IsDone() || c.Reason == string(crds.TaskRunReasonRunning) {
+	hasStarted := log.hasOutput() || run.IsDone() || c.Reason == string(crds.TaskRunReasonRunning)
+	if p.Progress == nil || hasStarted {
 		w.since = time.Now()
 		return
 	}

@@ -121,7 +121,8 @@ func failedTaskRun(key types.NamespacedName, run *crds.TaskRun, label string) fa
 	ignored := f.condition.Reason == string(crds.TaskRunReasonFailureIgnored)
 	// A pipeline's timeout also cancels its tasks, but then they are what the user is looking for.
 	timedOut := crds.CancelledByTimeout(run.Spec.StatusMessage)
-	f.cancelled = !timedOut && (f.condition.Reason == string(crds.TaskRunReasonCancelled) || ignored && run.IsCancelled())
+	wasCancelled := f.condition.Reason == string(crds.TaskRunReasonCancelled) || ignored && run.IsCancelled()
+	f.cancelled = wasCancelled && !timedOut
 	f.isCause = !f.cancelled && !ignored
 	return f
 }
@@ -149,7 +150,8 @@ func failedStepContainer(run *crds.TaskRun) string {
 	}
 	for _, step := range run.Status.Steps {
 		exit := step.Terminated
-		if step.TerminationReason != "Skipped" && !step.IsFailureIgnored() && (exit == nil || crds.StepFailed(exit)) {
+		canFailRun := step.TerminationReason != "Skipped" && !step.IsFailureIgnored()
+		if canFailRun && (exit == nil || crds.StepFailed(exit)) {
 			return step.Container
 		}
 	}

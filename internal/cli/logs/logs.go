@@ -336,7 +336,8 @@ func (p *logPrinter) printTaskRun(ctx context.Context, key types.NamespacedName,
 	for attempt := 0; ; attempt++ {
 		var err error
 		run, err = p.printAttempt(ctx, key, run, attempt, label)
-		for p.Follow && !run.IsDone() && len(run.Status.RetriesStatus) <= attempt && err == nil {
+		attemptContinues := func() bool { return !run.IsDone() && len(run.Status.RetriesStatus) <= attempt }
+		for p.Follow && attemptContinues() && err == nil {
 			run, err = waitAndReport(ctx, p, crds.KindTaskRun, key, run, p.TaskRun)
 		}
 		if p.recordFailure(ctx, err); err != nil {

@@ -167,7 +167,8 @@ func (p *logPrinter) streamLog(ctx context.Context, pod types.NamespacedName, co
 		if kubetext.IsRemovedLogLine(line) {
 			return progressed, errLogRemoved
 		}
-		if err == nil || eof && line != "" && !follow {
+		isUnterminatedLast := eof && line != ""
+		if err == nil || isUnterminatedLast && !follow {
 			if text, isNew := dedup.accept(strings.TrimSuffix(line, "\n")); isNew {
 				progressed = true
 				if writeErr := write(p.shown(position, strings.TrimSuffix(line, "\n"), text)); writeErr != nil {

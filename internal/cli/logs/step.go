@@ -43,8 +43,9 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 	defer sidecarStreams.Wait()
 	show := func(run *crds.TaskRun, c container) *crds.TaskRun {
 		run, err := p.printContainer(ctx, key, run, attempt, label, c)
+		logIsGone := apierrors.IsBadRequest(err) || errors.Is(err, errPodGone)
 		// The caller's summary says that a timeout or cancellation has deleted the log.
-		if !p.OmitFailures || !wasStopped(run) || !apierrors.IsBadRequest(err) && !errors.Is(err, errPodGone) {
+		if callerExplains := p.OmitFailures && wasStopped(run) && logIsGone; !callerExplains {
 			p.recordFailure(ctx, err)
 		}
 		return run
@@ -61,9 +62,14 @@ func (p *logPrinter) printAttempt(ctx context.Context, key types.NamespacedName,
 	for _, c := range steps {
 		run = show(run, c)
 	}
+	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt && !awaitsRetry(run)
+	isSelected := len(p.Steps) == 0 || len(steps) > 0
+	if p.Follow || !unfinished || !isSelected {
+		return run, context.Cause(ctx)
+	}
 	// Without Follow, one task is printed at a time, so the counts are those of this attempt.
-	unfinished := !run.IsDone() && len(run.Status.RetriesStatus) == attempt && !awaitsRetry(run) && (len(p.Steps) == 0 || len(steps) > 0)
-	if !p.Follow && unfinished && p.writer.lines.Load() == linesBefore && p.failureCount() == failuresBefore && ctx.Err() == nil {
+	printedNothing := p.writer.lines.Load() == linesBefore && p.failureCount() == failuresBefore
+	if printedNothing && ctx.Err() == nil {
 		p.printNoOutput(crds.KindTaskRun, key, run.Succeeded())
 	}
 	return run, context.Cause(ctx)
@@ -98,6 +104,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		if progressed {
 			retry, pollDelay, complete = p.newRetrier(), 0, false
 		}
+		kubeletLostLog := apierrors.IsBadRequest(err) && (position.hasOutput() || errors.Is(err, errLogRemoved))
 		switch {
 		case ctx.Err() != nil:
 			return run, context.Cause(ctx)
@@ -113,7 +120,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, fmt.Errorf("pod %s %w", pod.Name, errPodGone))
-		case apierrors.IsBadRequest(err) && finalRead && (position.hasOutput() || errors.Is(err, errLogRemoved)): // the kubelet has lost the log
+		case kubeletLostLog && finalRead:
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
@@ -133,8 +140,8 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 // withoutConsequences applies Config.OmitFailures to the entrypoint's line about a step that did not start because the task had already failed.
 func (p *logPrinter) withoutConsequences(write func(text string) error) func(text string) error {
 	return func(text string) error {
-		if p.OmitFailures && strings.HasPrefix(text, NotStartedMessage) &&
-			(strings.HasSuffix(text, "because a previous step failed") || strings.HasSuffix(text, "stopped while waiting: terminated")) {
+		followsFailure := strings.HasSuffix(text, "because a previous step failed") || strings.HasSuffix(text, "stopped while waiting: terminated")
+		if p.OmitFailures && strings.HasPrefix(text, NotStartedMessage) && followsFailure {
 			return nil
 		}
 		return write(text)
@@ -217,7 +224,8 @@ func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 		if state.Container == c.name {
 			return stopped || state.TerminationReason == "Skipped"
 		}
-		stopped = stopped || finished.IsFailed() && state.Terminated != nil && state.Terminated.Reason == reason
+		isFailingStep := finished.IsFailed() && state.Terminated != nil && state.Terminated.Reason == reason
+		stopped = stopped || isFailingStep
 	}
 	return false
 }

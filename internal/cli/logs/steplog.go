@@ -50,7 +50,8 @@ func (p *logPrinter) filtered(line string) string {
 // failed reports whether c is the step at which an attempt failed.
 func (c container) failed(run *crds.TaskRun, attempt int) bool {
 	tried := &crds.TaskRun{Spec: run.Spec, Status: attemptStatus(run, attempt)}
-	return failedStepContainer(tried) == c.name && (c.terminated(tried) || tried.IsFailed()) && !failedTaskRun(types.NamespacedName{}, tried, "").cancelled
+	hasEnded := c.terminated(tried) || tried.IsFailed()
+	return failedStepContainer(tried) == c.name && hasEnded && !failedTaskRun(types.NamespacedName{}, tried, "").cancelled
 }
 
 // maxLineBytes is the length after which a lineReader splits a line.

@@ -64,7 +64,7 @@ func Binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
 
 // Bind adds a workspace binding to a run, in place of any with the same name.
 func Bind(run metav1.Object, b crds.WorkspaceBinding) {
-	bindings := append(slices.DeleteFunc(slices.Clone(Bindings(run)), func(old crds.WorkspaceBinding) bool { return old.Name == b.Name }), b)
+	bindings := append(collect.Filter(Bindings(run), func(other crds.WorkspaceBinding) bool { return other.Name != b.Name }), b)
 	switch run := run.(type) {
 	case *crds.PipelineRun:
 		run.Spec.Workspaces = bindings
