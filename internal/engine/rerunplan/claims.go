@@ -39,7 +39,8 @@ func (v *verifier) ownClaims() (claims []ownClaim) {
 		}
 		// Anyone can write the annotation, but only "millrace run" gives a named PVC to a run.
 		ownedByRun := slices.ContainsFunc(claim.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun })
-		if uploaded := b.PersistentVolumeClaim != nil && slices.Contains(uploads, b.Name) && ownedByRun; uploaded || b.VolumeClaimTemplate != nil {
+		uploaded := b.PersistentVolumeClaim != nil && slices.Contains(uploads, b.Name) && ownedByRun
+		if uploaded || b.VolumeClaimTemplate != nil {
 			claims = append(claims, ownClaim{claim, b.Name, uploaded})
 		}
 	}
@@ -61,7 +62,10 @@ func (c ownClaim) viewsOf(t *graph.Node) []volume {
 func (v *verifier) reusedTasksUse(c ownClaim) bool {
 	inherited := v.source.Status.Annotations[crds.StatusClaimOf+c.workspace] != ""
 	return slices.ContainsFunc(v.executions, func(e execution) bool {
-		return e.verified && inherited || e.reused && !e.verified && len(e.views(c)) > 0
+		if e.verified {
+			return inherited
+		}
+		return e.reused && len(e.views(c)) > 0
 	})
 }
 
@@ -111,7 +115,8 @@ func (v *verifier) earlyFiles(c ownClaim) string {
 		views, start := v.viewsAndStart(t, c)
 		before := v.ancestors(t, map[*graph.Node]bool{})
 		for _, e := range v.executions {
-			if inTime := before[e.task] || !e.end.IsZero() && e.end.Before(start); !e.reused || e.verified || inTime {
+			inTime := before[e.task] || !e.end.IsZero() && e.end.Before(start)
+			if !e.reused || e.verified || inTime {
 				continue
 			}
 			visible := slices.ContainsFunc(e.views(c), func(written volume) bool { return slices.ContainsFunc(views, written.overlaps) })

@@ -31,5 +31,6 @@ func NeedsRequester(run *crds.PipelineRun) bool {
 
 // Requested reports whether a run should reuse tasks. It is false for a copy of a rerun, and once [Verify] has found an obstacle.
 func Requested(run *crds.PipelineRun) bool {
-	return IsRerun(run) || NeedsRequester(run) || reuseRequesterName(run) == run.Name && run.Status.Annotations[crds.StatusNotReused] == ""
+	awaitsVerification := reuseRequesterName(run) == run.Name && run.Status.Annotations[crds.StatusNotReused] == ""
+	return IsRerun(run) || NeedsRequester(run) || awaitsVerification
 }

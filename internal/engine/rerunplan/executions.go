@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/graph"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/pipelinerun/runinfo"
 )
 
@@ -37,7 +38,7 @@ func (v *verifier) readExecutions() (all []execution, _ error) {
 	}
 	for i := range v.graph.Nodes {
 		t := &v.graph.Nodes[i]
-		refs := slices.DeleteFunc(slices.Clone(v.source.Status.ChildReferences), func(r crds.ChildStatusReference) bool { return r.PipelineTaskName != t.Name })
+		refs := collect.Filter(v.source.Status.ChildReferences, func(r crds.ChildStatusReference) bool { return r.PipelineTaskName == t.Name })
 		own := len(refs)
 		for _, child := range earlier.Reused[t.Name] {
 			refs = append(refs, crds.ChildStatusReference{Kind: childKind(t), Name: child.Name})
@@ -107,5 +108,5 @@ func (e execution) views(c ownClaim) []volume {
 	if e.deleted || e.verified {
 		return c.viewsOf(e.task)
 	}
-	return slices.DeleteFunc(slices.Clone(e.volumes), func(v volume) bool { return !v.mayBeClaim(c.Name) })
+	return collect.Filter(e.volumes, func(v volume) bool { return v.mayBeClaim(c.Name) })
 }

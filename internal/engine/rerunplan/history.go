@@ -186,7 +186,7 @@ func (t *task) readNestedTasks(run *crds.PipelineRun, prefix string, get Getter)
 		switch {
 		case err != nil:
 			return err
-		case r == nil || r.Status == corev1.ConditionTrue || r.Status != corev1.ConditionFalse && !r.Cancelled:
+		case r == nil || mayHaveSucceeded(r):
 			if !slices.Contains(t.nestedTasksToRepeat, name) {
 				t.nestedTasksToRepeat = append(t.nestedTasksToRepeat, name)
 			}
@@ -199,6 +199,11 @@ func (t *task) readNestedTasks(run *crds.PipelineRun, prefix string, get Getter)
 		}
 	}
 	return nil
+}
+
+func mayHaveSucceeded(r *Record) bool {
+	mayStillSucceed := r.Status != corev1.ConditionFalse && !r.Cancelled
+	return r.Status == corev1.ConditionTrue || mayStillSucceed
 }
 
 // getChild reads a child run. It returns nil if the object is gone or has another owner.

@@ -169,7 +169,9 @@ func (v *verifier) reboundWorkspace() string {
 	for _, declared := range slices.Concat(v.source.Spec.Workspaces, v.Run.Spec.Workspaces) {
 		a, b := before[declared.Name], now[declared.Name]
 		// A new size or medium does not change what an emptyDir holds.
-		if a.EmptyDir != nil && b.EmptyDir != nil || a.description == b.description && a.subPath == b.subPath && collect.Same(a.VolumeSource, b.VolumeSource) {
+		bothEmptyDirs := a.EmptyDir != nil && b.EmptyDir != nil
+		isUnchanged := a.description == b.description && a.subPath == b.subPath && collect.Same(a.VolumeSource, b.VolumeSource)
+		if bothEmptyDirs || isUnchanged {
 			continue
 		}
 		for _, e := range v.executions {

@@ -41,7 +41,7 @@ type Plan struct {
 
 // Repeats returns the steps whose action is Repeat.
 func (p Plan) Repeats() []Step {
-	return slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Action != Repeat })
+	return collect.Filter(p.Steps, func(s Step) bool { return s.Action == Repeat })
 }
 
 // An UnavailableError explains why a run cannot be the source of a rerun, and what to do.
@@ -99,9 +99,10 @@ func decide(source *crds.PipelineRun, get Getter, prepare func(*task)) (Plan, er
 		t := tasks[i]
 		prepare(t)
 		t.followed = t.followed || len(tasks) > len(g.Order) // finally always runs
+		mayRun := len(t.succeededChildren) == 0 || len(t.failedChildren)+len(t.deletedChildren) > 0
 		for _, need := range t.Needs {
 			n := tasks[need]
-			n.followed = n.followed || t.followed || len(t.succeededChildren) == 0 || len(t.failedChildren)+len(t.deletedChildren) > 0
+			n.followed = n.followed || t.followed || mayRun
 			n.dependents = append(n.dependents, t)
 			n.downstreamStarted = n.downstreamStarted || t.downstreamStarted || t.started()
 			n.downstreamSucceeded = n.downstreamSucceeded || t.downstreamSucceeded || len(t.succeededChildren) > 0
@@ -149,14 +150,22 @@ func (t *task) decideAction(tasks []*task) []Child {
 	case len(t.failedChildren) == 0 && !t.hasUnstartedCombinations():
 		t.setActionf(Reuse, "it succeeded in PipelineRun %s", t.succeededChildren[len(t.succeededChildren)-1].PipelineRun)
 		return t.succeededChildren
-	case changedInput == "" && t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled() && t.describeMissingResult() == "" &&
-		!slices.ContainsFunc(t.failedChildren, lostFiles) && !t.inRetest:
+	case changedInput == "" && t.hasReusableFailure():
 		t.setActionf(Reuse, "its failure was ignored, and a task that follows it succeeded")
 		return slices.Concat(t.succeededChildren, t.failedChildren)
 	}
 	t.inputChanged = changedInput != ""
 	t.decideFailedTask()
 	return t.succeededCombinations()
+}
+
+// hasReusableFailure reports whether the source run ignored t's failure, and a rerun can do so without running t.
+func (t *task) hasReusableFailure() bool {
+	wasIgnored := t.downstreamSucceeded && len(t.failedChildren) > 0 && !t.cancelled()
+	if !wasIgnored || t.inRetest {
+		return false
+	}
+	return t.describeMissingResult() == "" && !slices.ContainsFunc(t.failedChildren, lostFiles)
 }
 
 func lostFiles(c Child) bool { return c.LostFiles }

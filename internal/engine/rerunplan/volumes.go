@@ -26,8 +26,10 @@ type volume struct {
 // isPrivate reports whether a volume belongs to one pod, or holds settings that no pod can write. A PVC is never such a volume,
 // even if it is mounted read-only: another run can put another commit there.
 func (v volume) isPrivate() bool {
-	return !v.unknown && (v.VolumeSource == corev1.VolumeSource{} || v.EmptyDir != nil || v.Ephemeral != nil || // without a source, it is an emptyDir
-		v.Secret != nil || v.ConfigMap != nil || v.Projected != nil || v.DownwardAPI != nil || v.Image != nil)
+	belongsToPod := v.VolumeSource == corev1.VolumeSource{} || v.EmptyDir != nil || v.Ephemeral != nil // without a source, it is an emptyDir
+	holdsSettings := v.Secret != nil || v.ConfigMap != nil || v.DownwardAPI != nil
+	isReadOnly := holdsSettings || v.Projected != nil || v.Image != nil
+	return !v.unknown && (belongsToPod || isReadOnly)
 }
 
 func (v volume) isClaim(name string) bool {
@@ -36,7 +38,8 @@ func (v volume) isClaim(name string) bool {
 
 // mayBeClaim is like isClaim, but is also true if the child run does not show which volume it had.
 func (v volume) mayBeClaim(name string) bool {
-	return v.unknown || v.isClaim(name) || v.PersistentVolumeClaim != nil && strings.Contains(v.PersistentVolumeClaim.ClaimName, "$(")
+	nameHasVariable := v.PersistentVolumeClaim != nil && strings.Contains(v.PersistentVolumeClaim.ClaimName, "$(")
+	return v.unknown || v.isClaim(name) || nameHasVariable
 }
 
 // overlaps reports whether two views of one PVC can show the same file.
@@ -101,6 +104,7 @@ func mountsVolumeByName(spec *crds.TaskSpec) bool {
 // tasks that have no child run to show their volumes.
 func mayUseWorkspace(t *crds.PipelineTask, workspace string) bool {
 	embedded, err := json.Marshal([]any{t.TaskSpec, t.PipelineSpec})
-	return err != nil || strings.Contains(string(embedded), "workspaces") && strings.Contains(string(embedded), workspace) ||
-		slices.ContainsFunc(t.Workspaces, func(b crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(b.Workspace, b.Name) == workspace })
+	mayBePropagated := err != nil || strings.Contains(string(embedded), "workspaces") && strings.Contains(string(embedded), workspace)
+	binds := func(b crds.WorkspacePipelineTaskBinding) bool { return cmp.Or(b.Workspace, b.Name) == workspace }
+	return mayBePropagated || slices.ContainsFunc(t.Workspaces, binds)
 }

@@ -74,7 +74,10 @@ func (g *Groups) blockedHoldersLocked(group groupKey, queues map[groupKey]queue)
 			}
 			uid, _ := descendant.Label(crds.LabelSlot + group.nameHash)
 			holder, waiter := memberOf(group, types.UID(uid)), memberOf(waitsIn, descendant.UID())
-			if holder != nil && holder.holdsSlot() && waiter != nil && waiter.isWaiting() && waiter.rootRunUID == holder.rootRunUID {
+			if holder == nil || waiter == nil {
+				continue
+			}
+			if holder.holdsSlot() && waiter.isWaiting() && waiter.rootRunUID == holder.rootRunUID {
 				all = append(all, blockedHolder{slotHolder: holder, queuedDescendant: waiter, descendantGroup: waitsIn})
 			}
 		}

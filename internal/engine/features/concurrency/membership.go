@@ -45,7 +45,9 @@ func hashGroupName(group string) string {
 func membershipOf(run metav1.Object) (t membership, ok bool) {
 	label := run.GetLabels()[Label]
 	ok = label != "" && json.Unmarshal([]byte(run.GetAnnotations()[crds.AnnotationQueueTicket]), &t) == nil
-	return t, ok && t.UID == run.GetUID() && t.Limit > 0 && label == hashGroupName(t.Group)
+	isOwn := t.UID == run.GetUID() // a copy of a run has the annotation too
+	isValid := ok && t.Limit > 0 && label == hashGroupName(t.Group)
+	return t, isValid && isOwn
 }
 
 // Joined reports whether a run is a member of a group.

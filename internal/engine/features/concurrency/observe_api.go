@@ -16,7 +16,9 @@ type observer struct{ groups *Groups }
 
 func (o observer) taskRun(ctx context.Context, p *taskrun.Pass) (held bool, _ error) {
 	run := p.Run
-	canStart := run.Status.TaskSpec == nil && p.Pod == nil && run.Spec.Status == "" && run.DeletionTimestamp == nil && !run.IsDone() && p.DecodeErr == nil
+	isUnstarted := run.Status.TaskSpec == nil && p.Pod == nil && !run.IsDone()
+	isPendingOrStopping := run.Spec.Status != "" || run.DeletionTimestamp != nil
+	canStart := isUnstarted && !isPendingOrStopping && p.DecodeErr == nil
 	switch {
 	case !canStart, o.groups == nil:
 	case Joined(run):

@@ -39,7 +39,8 @@ func (m *member) isWaiting() bool { return !m.holdsSlot() && !m.willNotStart }
 
 // isLive reports whether m can supersede other members, and be superseded.
 func (m *member) isLive() bool {
-	return !m.cancelled && (m.holdsSlot() || m.isWaiting() || m.queuedElsewhere)
+	holdsOrWaits := m.holdsSlot() || m.isWaiting() || m.queuedElsewhere
+	return holdsOrWaits && !m.cancelled
 }
 
 func (m *member) kindAndName() string { return m.kind.describeRun(m.key.Name) }
@@ -60,7 +61,8 @@ type queue []*member
 func (q queue) positionAndLimit(m *member) (ahead, limit int) {
 	limit = m.Limit
 	for _, other := range q {
-		if other != m && (other.holdsSlot() || other.isWaiting() && compareByAge(other, m) < 0) {
+		waitsAhead := other.isWaiting() && compareByAge(other, m) < 0
+		if other != m && (other.holdsSlot() || waitsAhead) {
 			ahead, limit = ahead+1, min(limit, other.Limit)
 		}
 	}
@@ -93,7 +95,8 @@ func (q queue) cancellationsFor(m *member) (newest *member, older []*member) {
 // cancels to make room for itself. Tasks of one PipelineRun never cancel each other.
 func (q queue) supersededMembers(r rank) (newest *member, older []*member) {
 	for _, m := range q {
-		if m.Cancel && m.rank == r && m.isLive() && (newest == nil || compareByAge(m, newest) > 0) {
+		maySupersede := m.Cancel && m.rank == r && m.isLive()
+		if maySupersede && (newest == nil || compareByAge(m, newest) > 0) {
 			newest = m
 		}
 	}

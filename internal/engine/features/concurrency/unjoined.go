@@ -54,7 +54,8 @@ func (s *runKind) mayJoinGroupLater(run *wire.Object) bool {
 		return false // the run has joined; a copy of the run would have the same labels but another UID
 	}
 	reason, _ := run.Facet(s.reasonField)
-	return reason == "" || reason == crds.ReasonQueued || strings.HasPrefix(reason, "Resolving") || strings.HasSuffix(reason, "Pending")
+	isWaiting := reason == crds.ReasonQueued || strings.HasPrefix(reason, "Resolving") || strings.HasSuffix(reason, "Pending")
+	return reason == "" || isWaiting
 }
 
 // handleUnjoinedChange tracks a run that has not joined a group yet. When that run changes, it
@@ -140,8 +141,9 @@ func (g *Groups) decodeUnjoinedRun(s *runKind, n *unjoinedRun, cached indexer.Me
 	manager := cmp.Or(run.Spec.ManagedBy, crds.ManagedBy)
 	managed := slices.Contains(g.ManagedBy, manager) || len(g.ManagedBy) == 0 && manager == crds.ManagedBy
 	// A run with a spec.status is pending or cancelled, so no group waits for it. Neither does a group wait for an upload.
-	ready := run.Spec.Status == "" && run.Labels[crds.LabelUploading] == ""
-	if managed && !run.started() && !Joined(&run) && ready && run.DeletionTimestamp == nil {
+	ready := run.Spec.Status == "" && run.Labels[crds.LabelUploading] == "" && run.DeletionTimestamp == nil
+	isNew := !run.started() && !Joined(&run)
+	if managed && isNew && ready {
 		n.groupNamePattern = groupNameLiterals(&run)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
@@ -119,7 +120,7 @@ func planAdoption(pl *planner.Planner, built pod.Output) (adoptPod, error) {
 		changes.Annotations[crds.AnnotationReady] = new(crds.ReadyValue)
 	}
 	changes.Annotations[crds.AnnotationReleasedAt] = new(pl.Clock.Now.UTC().Format(time.RFC3339Nano))
-	owners := slices.DeleteFunc(slices.Clone(waiting.OwnerReferences), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
+	owners := collect.Filter(waiting.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID != owner.UID })
 	return adoptPod{
 		Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion,
 		Owners: append(owners, layout.Owner(pl.Run)), Deadline: adoptedDeadline(waiting, pl), Ordinary: built.Pod, adoption: changes,
@@ -149,12 +150,13 @@ func podProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 		return s.State.Terminated != nil && (layout.IsStep(s.Name) || s.Name == layout.ResultsSidecarName)
 	})
 	initFailed := slices.ContainsFunc(status.InitContainerStatuses(pod), func(s corev1.ContainerStatus) bool { return crds.StepFailed(s.State.Terminated) })
+	isActive := status.IsPending(pod) || pod.Status.Phase == corev1.PodRunning
 	switch stuck := status.StuckReason(pod); {
 	case pod.DeletionTimestamp != nil || status.DisruptionTarget(pod) != "":
 		return "it is being deleted"
 	case status.NodeProblem(pod, nodeState) != "":
 		return status.NodeProblem(pod, nodeState)
-	case exited || initFailed || !status.IsPending(pod) && pod.Status.Phase != corev1.PodRunning:
+	case exited || initFailed || !isActive:
 		return "it has stopped"
 	case layout.WasAdopted(pod):
 		return "its steps were released without a TaskRun"

@@ -74,7 +74,8 @@ func cloneKey(key types.NamespacedName) types.NamespacedName {
 
 func (f *facets) isBlockedPod(pod *wire.Object) bool {
 	_, rejected := kubetext.OutOfResource(facet(pod, f.podReason))
-	return (rejected || facet(pod, f.podScheduledReason) == corev1.PodReasonUnschedulable) && !pod.Deleting() && !IsWaiting(pod)
+	cannotStart := rejected || facet(pod, f.podScheduledReason) == corev1.PodReasonUnschedulable
+	return cannotStart && !pod.Deleting() && !IsWaiting(pod)
 }
 
 func (f *facets) isOverQuota(taskRun *wire.Object) bool {
@@ -147,7 +148,8 @@ func (c *caches) isAdoptable(run *crds.PipelineRun, name string) bool {
 	}
 	owner, _ := child.Controller()
 	status := facet(child, c.runStatus)
-	return owner.UID == run.UID && status != "True" && status != "False" && !child.Deleting()
+	isDone := status == "True" || status == "False"
+	return owner.UID == run.UID && !isDone && !child.Deleting()
 }
 
 // placementOfTaskRun returns the placement of a TaskRun's current pod.

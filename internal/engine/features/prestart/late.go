@@ -99,5 +99,7 @@ func settableLate(step corev1.Container) func(name string) bool {
 // runc replaces an empty HOME, GPU runtimes select devices, and the entrypoint's Go runtime exits
 // on an invalid GOMEMLIMIT or GODEBUG.
 func readAtContainerStart(name string) bool {
-	return name == "HOME" || name == "GOMEMLIMIT" || name == "GODEBUG" || strings.HasPrefix(name, "NVIDIA_") || strings.HasSuffix(name, "_VISIBLE_DEVICES")
+	selectsDevices := strings.HasPrefix(name, "NVIDIA_") || strings.HasSuffix(name, "_VISIBLE_DEVICES")
+	configuresGo := name == "GOMEMLIMIT" || name == "GODEBUG"
+	return name == "HOME" || selectsDevices || configuresGo
 }

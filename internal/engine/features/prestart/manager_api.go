@@ -209,7 +209,9 @@ func (m *Manager) readClaims(ctx context.Context, pod *corev1.Pod, claims map[st
 func (m *Manager) tryCreate(ctx context.Context, run *crds.PipelineRun, u Upcoming, o observation, shortages func() []shortage) (_ attempt, because error) {
 	tries := o.attempts[u.Run.Name].tries
 	pod, err := m.buildPod(ctx, run, u, o)
-	if err == nil && pod == nil || errors.Is(err, ErrUnverifiable) || errors.As(err, new(IneligibleError)) {
+	needsNoPod := err == nil && pod == nil
+	isIneligible := errors.Is(err, ErrUnverifiable) || errors.As(err, new(IneligibleError))
+	if needsNoPod || isIneligible {
 		return attempt{closed: true}, err
 	}
 	if err == nil {

@@ -57,8 +57,12 @@ func followsPredecessors(pod *corev1.Pod, predecessors []podPlacement, claims ma
 	own := placementOf(pod)
 	var onSameNode []podPlacement
 	for _, p := range predecessors {
-		tied := own.assistant != "" && own.assistant == p.assistant || own.assistant == "" && own.group != "" && own.group == p.group
-		if tied && p.node != "" && (own.node == "" || own.node == p.node) {
+		tied := own.group != "" && own.group == p.group
+		if own.assistant != "" {
+			tied = own.assistant == p.assistant
+		}
+		sharesNode := p.node != "" && (own.node == "" || own.node == p.node)
+		if tied && sharesNode {
 			onSameNode = append(onSameNode, p)
 		}
 	}

@@ -166,7 +166,13 @@ func readsLateMetadata(p *corev1.Pod) bool {
 			return false
 		}
 		field, key, _ := strings.Cut(strings.TrimSuffix(ref.FieldPath, "']"), "['")
-		return field == "metadata.labels" && (key == "" || slices.Contains(lateLabels(), key)) ||
-			field == "metadata.annotations" && (key == "" || slices.Contains(lateAnnotations(), key))
+		switch field {
+		case "metadata.labels":
+			return key == "" || slices.Contains(lateLabels(), key)
+		case "metadata.annotations":
+			return key == "" || slices.Contains(lateAnnotations(), key)
+		default:
+			return false
+		}
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/mounted"
 	taskpod "millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/objectstate"
@@ -44,7 +45,7 @@ func ReadInputs(ctx context.Context, core rest.Interface, pod *corev1.Pod) (Inpu
 		return nil, unverifiableError{"it has " + source, "let the task read only Secrets, ConfigMaps and PVCs"}
 	}
 	spec := pod.Spec
-	spec.Volumes = slices.DeleteFunc(slices.Clone(spec.Volumes), func(v corev1.Volume) bool { return v.Name == taskpod.ClusterCAVolume }) // no step reads it
+	spec.Volumes = collect.Filter(spec.Volumes, func(v corev1.Volume) bool { return v.Name != taskpod.ClusterCAVolume }) // no step reads that one
 	visible := slices.DeleteFunc(mounted.Objects(&spec), func(o mounted.Object) bool { return o == mounted.Object{Kind: mounted.ConfigMap, Name: clusterCA} })
 	others := []mounted.Object{{Kind: "ServiceAccount", Name: cmp.Or(spec.ServiceAccountName, "default")}}
 	for _, secret := range spec.ImagePullSecrets {
@@ -97,13 +98,18 @@ func unverifiableSource(spec *corev1.PodSpec) string {
 	}
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		for _, variable := range c.Env {
-			if from := variable.ValueFrom; from != nil &&
-				from.ConfigMapKeyRef == nil && from.SecretKeyRef == nil && from.FieldRef == nil && from.ResourceFieldRef == nil {
+			if from := variable.ValueFrom; from != nil && !isVerifiableVariable(from) {
 				return fmt.Sprintf("the variable %q", variable.Name)
 			}
 		}
 	}
 	return ""
+}
+
+func isVerifiableVariable(from *corev1.EnvVarSource) bool {
+	isCheckedAtAdoption := from.ConfigMapKeyRef != nil || from.SecretKeyRef != nil
+	describesPod := from.FieldRef != nil || from.ResourceFieldRef != nil
+	return isCheckedAtAdoption || describesPod
 }
 
 // isVerifiableVolume lists the volumes that are known to be safe. A CSI driver may copy a secret when it mounts a
@@ -118,7 +124,9 @@ func isVerifiableVolume(v corev1.VolumeSource) bool {
 		return true
 	default:
 		return v.Projected != nil && !slices.ContainsFunc(v.Projected.Sources, func(s corev1.VolumeProjection) bool {
-			return s.ConfigMap == nil && s.Secret == nil && s.DownwardAPI == nil && s.ServiceAccountToken == nil
+			isCheckedAtAdoption := s.ConfigMap != nil || s.Secret != nil
+			describesPod := s.DownwardAPI != nil || s.ServiceAccountToken != nil
+			return !isCheckedAtAdoption && !describesPod
 		})
 	}
 }

@@ -37,7 +37,8 @@ func sharedVolumesOf(built pod.Output) sharedVolumes {
 
 func (shared sharedVolumes) changedByStartOf(c *corev1.Container) bool {
 	return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
-		return shared[m.Name] && (m.SubPath != "" || m.SubPathExpr != "" || needsDirectoryBelow(c, m.MountPath))
+		hasSubPath := m.SubPath != "" || m.SubPathExpr != ""
+		return shared[m.Name] && (hasSubPath || needsDirectoryBelow(c, m.MountPath))
 	})
 }
 
@@ -86,7 +87,8 @@ func (shared sharedVolumes) moveWorkingDirsToSteps(p *corev1.Pod, additions []po
 			return c.Image == step.Image && reflect.DeepEqual(c.SecurityContext, step.SecurityContext)
 		})
 		fixed := slices.ContainsFunc(additions, func(a pod.Addition) bool { return len(a.Steps) > 0 && a.Steps[i].NeedsWorkingDir })
-		if shared[mount.Name] && checked && !mount.ReadOnly && !fixed && !strings.Contains(step.WorkingDir, "..") {
+		inSharedVolume := shared[mount.Name] && !mount.ReadOnly && !strings.Contains(step.WorkingDir, "..")
+		if inSharedVolume && checked && !fixed {
 			step.Command, step.WorkingDir = append(step.Command, "-chdir", pod.EscapeDollars(path.Clean(step.WorkingDir))), "/"
 		}
 	}
@@ -108,8 +110,9 @@ func (shared sharedVolumes) withoutSharedDirs(initializer *corev1.Container, ste
 // mayRunAsRoot is also false for a step with its own group, because any step may be the one that creates a directory.
 func mayRunAsRoot(c *corev1.SecurityContext, p *corev1.PodSecurityContext) bool {
 	c, p = cmp.Or(c, &corev1.SecurityContext{}), cmp.Or(p, &corev1.PodSecurityContext{})
-	return *cmp.Or(c.RunAsUser, p.RunAsUser, new(int64)) == 0 && !*cmp.Or(c.RunAsNonRoot, p.RunAsNonRoot, new(bool)) &&
-		c.RunAsGroup == nil && (c.Capabilities == nil || len(c.Capabilities.Drop) == 0)
+	allowsRoot := *cmp.Or(c.RunAsUser, p.RunAsUser, new(int64)) == 0 && !*cmp.Or(c.RunAsNonRoot, p.RunAsNonRoot, new(bool))
+	dropsCapabilities := c.Capabilities != nil && len(c.Capabilities.Drop) > 0
+	return allowsRoot && c.RunAsGroup == nil && !dropsCapabilities
 }
 
 // changedEarlyBy reports whether a waiting pod would change a shared volume before its adoption.
@@ -136,8 +139,9 @@ func createsHostPath(v *corev1.HostPathVolumeSource) bool {
 func claimsWithFSGroup(p *corev1.Pod, openShift bool) (names []string) {
 	c := cmp.Or(p.Spec.SecurityContext, &corev1.PodSecurityContext{})
 	hasGroup := c.FSGroup != nil || openShift // on OpenShift, an SCC assigns an fsGroup
+	atEveryMount := c.FSGroupChangePolicy == nil || *c.FSGroupChangePolicy != corev1.FSGroupChangeOnRootMismatch
 	for _, v := range p.Spec.Volumes {
-		if v.PersistentVolumeClaim != nil && hasGroup && (c.FSGroupChangePolicy == nil || *c.FSGroupChangePolicy != corev1.FSGroupChangeOnRootMismatch) {
+		if v.PersistentVolumeClaim != nil && hasGroup && atEveryMount {
 			names = append(names, v.PersistentVolumeClaim.ClaimName)
 		}
 	}

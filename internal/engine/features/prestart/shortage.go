@@ -124,11 +124,12 @@ func mustGiveWay(f footprint, shortages []shortage, now time.Time) (must bool, r
 			continue
 		}
 		fresh := now.Sub(s.since) < freshFor
+		isRelated := s.runUID == f.runUID || s.sharesGroup(f)
 		switch {
 		case s.kind == exceedsQuota, s.kind == kubeletRejected && fresh:
 			return true, 0
 		case s.kind == kubeletRejected: // a rejected pod has failed, and waits for nothing
-		case s.kind == unschedulable && (fresh || s.runUID == f.runUID || s.sharesGroup(f)):
+		case s.kind == unschedulable && (fresh || isRelated):
 			return true, 0
 		case !fresh && intoPeriod < windowLength: // not while fresh, because the first pod of a run often precedes its affinity assistant
 			return true, 0

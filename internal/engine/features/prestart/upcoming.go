@@ -21,7 +21,8 @@ const maxUpcoming = 64
 // instead return the children whose results must be read first. It uses its own DAG and variables, so no placeholder can reach a real child.
 func predict(o planner.Observation, now time.Time, config *planner.Config, declared declaredResults) (upcoming []Upcoming, warnings, needed []string) {
 	run := o.Run
-	if run.Status.PipelineSpec == nil || run.IsDone() || run.IsCancelled() || run.DeletionTimestamp != nil || o.DecodeErr != nil {
+	startsNoMoreTasks := run.IsDone() || run.IsCancelled() || run.DeletionTimestamp != nil
+	if run.Status.PipelineSpec == nil || startsNoMoreTasks || o.DecodeErr != nil {
 		return nil, nil, nil
 	}
 	p := &planner.Planner{Observation: o, Now: now, Config: config}
@@ -118,7 +119,9 @@ func upcomingTasks(d *dag.DAG, limit int, declared declaredResults) (upcoming []
 		case p.hasFalseWhenExpression(t):
 			p.toBeSkipped[t] = after
 		case d.InvalidInput(t) != "":
-		case t.Kind() == crds.KindTaskRun && !d.DependencySkipped(t) && len(d.UnresolvedRefs(refs)) == 0 && d.TimeoutOrEmptyMatrixSkipReason(t) == "":
+		case t.Kind() != crds.KindTaskRun:
+		case d.DependencySkipped(t) || len(d.UnresolvedRefs(refs)) > 0 || d.TimeoutOrEmptyMatrixSkipReason(t) != "": // it will not run
+		default:
 			upcoming = append(upcoming, upcomingTask{t, after, limit})
 		}
 	}
@@ -271,5 +274,8 @@ func withinLimits(d *dag.DAG, upcoming []upcomingTask) (allowed []upcomingTask) 
 // mayStartNext reports whether t waits for a slot, or only for tasks that have started.
 func mayStartNext(d *dag.DAG, t *dag.Task) bool {
 	unstarted := func(other *dag.Task) bool { return other.State == dag.Waiting }
-	return t.State == dag.Ready || t.State == dag.Waiting && !t.Final && !d.AnyDependency(t, unstarted)
+	if t.State == dag.Ready {
+		return true
+	}
+	return t.State == dag.Waiting && !t.Final && !d.AnyDependency(t, unstarted)
 }

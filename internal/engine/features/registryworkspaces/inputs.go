@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/lostfiles"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/expand"
@@ -67,7 +68,7 @@ func predecessors(d *dag.DAG, t *dag.Task) (tasks []*dag.Task) {
 			needed[d.Tasks[i]] = true
 		}
 	}
-	tasks = slices.DeleteFunc(slices.Clone(d.Order), func(other *dag.Task) bool { return needed[other] })
+	tasks = collect.Filter(d.Order, func(other *dag.Task) bool { return !needed[other] })
 	if t == nil {
 		tasks = append(tasks, d.Finally()...)
 	}
@@ -145,7 +146,8 @@ func writablePaths(d *dag.DAG, t *dag.Task, registry crds.RegistryWorkspaces) lo
 func hasUnsavedFiles(d *dag.DAG) bool {
 	registry := crds.StoredRegistryWorkspaces(d.Scope.Run)
 	running := func(r dag.Run) bool {
-		return r.Child != nil && !r.Child.Done() && !r.Child.Deleting && r.Kind != crds.KindCustomRun
+		isActive := r.Child != nil && !r.Child.Done() && !r.Child.Deleting
+		return isActive && r.Kind != crds.KindCustomRun
 	}
 	return registry.Repository != "" && slices.ContainsFunc(d.Tasks, func(t *dag.Task) bool {
 		return slices.ContainsFunc(t.Runs, running) && len(writablePaths(d, t, registry)) > 0
@@ -161,8 +163,12 @@ func workspaceFailure(d *dag.DAG) (first string) {
 	}
 	for _, t := range d.Tasks {
 		for _, r := range t.Runs {
-			if r.Child == nil || !r.Child.Done() || r.Kind == crds.KindCustomRun ||
-				r.Kind == crds.KindTaskRun && r.Child.Status == corev1.ConditionTrue && !t.Final && !registry.AllowIncomplete {
+			if r.Child == nil || !r.Child.Done() || r.Kind == crds.KindCustomRun {
+				continue
+			}
+			succeeded := r.Kind == crds.KindTaskRun && r.Child.Status == corev1.ConditionTrue
+			mayRunOnIncompleteFiles := t.Final || registry.AllowIncomplete
+			if succeeded && !mayRunOnIncompleteFiles {
 				continue
 			}
 			results, _ := d.ResultsOf(r.Name)

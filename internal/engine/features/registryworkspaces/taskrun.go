@@ -49,7 +49,8 @@ func commandsRan(o *planner.Observation) bool {
 	}
 	switch stopped := planner.StoppedAttemptOf(o.Run); {
 	case stopped != nil: // the stop has also ended the containers that were waiting
-		return stopped.CommandsRan || pod != nil && status.AllStepsStarted(pod) && !status.StepsAreBlocked(pod)
+		podShowsCommands := pod != nil && status.AllStepsStarted(pod) && !status.StepsAreBlocked(pod)
+		return stopped.CommandsRan || podShowsCommands
 	case pod == nil:
 		return status.StepsStarted(o.Run.Status.Steps)
 	default:
@@ -94,7 +95,8 @@ func recordFileOutcome(pl *planner.Planner, out *planner.Outcome) {
 	problems, recorded := crds.WorkspaceProblemsOf(runStatus.Annotations)
 	problems.Failure = ""
 	stopped := condition.Reason == string(crds.TaskRunReasonTimedOut) || condition.Reason == string(crds.TaskRunReasonCancelled)
-	transferFailed := !saved && (transfer.Error != "" || transfer.Container != "" && stopped)
+	interrupted := transfer.Container != "" && stopped
+	transferFailed := !saved && (transfer.Error != "" || interrupted)
 	if transferFailed {
 		condition = status.Failed(transfer.Failed(condition))
 	}

@@ -113,9 +113,7 @@ func transferOfPod(pod *corev1.Pod) unfinished {
 			Container: layout.PullContainer, Error: "the workspace files count as ephemeral storage, so request more of it or use a PVC",
 		}
 	}
-	timedOut := pod.Status.Reason == status.ReasonDeadlineExceeded
-	if !usedBy(pod) || pod.DeletionTimestamp != nil || pod.Status.Reason != "" && !timedOut || status.HasStopDeadline(pod) ||
-		status.DisruptionTarget(pod) != "" || status.LostContainer(pod) {
+	if !usedBy(pod) || wasStopped(pod) {
 		return unfinished{}
 	}
 	switch blocked := transfer.IstioBlocks(pod, layout.PullContainer); {
@@ -132,6 +130,14 @@ func transferOfPod(pod *corev1.Pod) unfinished {
 		return unfinished{Container: layout.PushContainer, Error: failed.Message}
 	}
 	return unfinished{}
+}
+
+// wasStopped reports whether a user, the controller or the cluster has stopped the pod. Reaching its original deadline does not count.
+func wasStopped(pod *corev1.Pod) bool {
+	onRequest := pod.DeletionTimestamp != nil || status.HasStopDeadline(pod)
+	byKubelet := pod.Status.Reason != "" && pod.Status.Reason != status.ReasonDeadlineExceeded
+	byDisruption := status.DisruptionTarget(pod) != "" || status.LostContainer(pod)
+	return onRequest || byKubelet || byDisruption
 }
 
 // withWorkspaceOutputs records the files that a pod has pushed. It returns a failure if the push did not succeed.
@@ -174,5 +180,5 @@ func pushStarted(pod *corev1.Pod) bool { return pushStatus(pod).State.Running !=
 
 // maySaveFiles reports whether the push can still succeed if the pod is stopped now.
 func maySaveFiles(pod *corev1.Pod) bool {
-	return savesWhenStopped(pod) && !status.PushDone(pod) && pod.Status.Phase != corev1.PodSucceeded && pod.Status.Phase != corev1.PodFailed
+	return savesWhenStopped(pod) && !status.PushDone(pod) && !status.HasFinalPhase(pod)
 }
