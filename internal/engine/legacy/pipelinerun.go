@@ -30,7 +30,8 @@ func IsUnsubstituted(run *crds.PipelineRun) bool {
 //   - The results of a matrix are in the order of its children, not of their names.
 func HasOldParams(run *crds.PipelineRun) bool {
 	owner := metav1.GetControllerOfNoCopy(run)
-	return IsUnsubstituted(run) || owner != nil && owner.Kind == crds.KindPipelineRun && run.Annotations[crds.AnnotationLegacyParams] != ""
+	isNested := owner != nil && owner.Kind == crds.KindPipelineRun
+	return IsUnsubstituted(run) || isNested && run.Annotations[crds.AnnotationLegacyParams] != ""
 }
 
 // ParamValues returns the params of a run that an older release started. Variables in the

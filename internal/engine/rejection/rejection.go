@@ -14,13 +14,10 @@ func MayBeLifted(err error) bool {
 	if kubetext.IsDeniedByTekton(err) { // that webhook will always reject this object
 		return false
 	}
-	return apierrors.IsForbidden(err) || // denied by a LimitRange, a missing ServiceAccount, a terminating namespace or RBAC
-		apierrors.IsUnauthorized(err) ||
-		apierrors.IsNotFound(err) || // the namespace is missing
-		apierrors.IsConflict(err) ||
-		apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) ||
-		kubetext.IsDeniedByWebhook(err) ||
-		kubetext.IsWebhookUnavailable(err)
+	isDenied := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) || kubetext.IsDeniedByWebhook(err)
+	lacksNamespace := apierrors.IsNotFound(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
+	isTransient := apierrors.IsConflict(err) || kubetext.IsWebhookUnavailable(err)
+	return isDenied || lacksNamespace || isTransient
 }
 
 // WebhookAway is [kubetext.IsWebhookUnavailable].

@@ -79,5 +79,8 @@ func entryOperations(path string, before, after map[string]string) (operations [
 }
 
 func wasAppendedTo(before, after reflect.Value) bool {
-	return before.Kind() == reflect.Slice && before.Len() > 0 && after.Len() > before.Len() && before.Pointer() == after.Pointer()
+	if before.Kind() != reflect.Slice || before.Len() == 0 {
+		return false
+	}
+	return after.Len() > before.Len() && before.Pointer() == after.Pointer()
 }

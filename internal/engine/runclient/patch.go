@@ -69,6 +69,10 @@ func fieldPatch(oldField, newField reflect.Value) ([]byte, error) {
 	return diffJSON(before, after)
 }
 
+func isReference(kind reflect.Kind) bool {
+	return kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map
+}
+
 // equalFields reports whether two field values are deeply equal. Empty and nil count as equal.
 func equalFields(a, b reflect.Value) bool {
 	switch kind := a.Kind(); {
@@ -78,7 +82,7 @@ func equalFields(a, b reflect.Value) bool {
 		return a.Equal(b)
 	case kind == reflect.Slice && a.Len() != b.Len():
 		return false
-	case (kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map) && a.Pointer() == b.Pointer():
+	case isReference(kind) && a.Pointer() == b.Pointer():
 		return true
 	case kind == reflect.Slice && stringFieldsDiffer(a.Index(0), b.Index(0)):
 		return false

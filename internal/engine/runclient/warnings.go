@@ -30,7 +30,9 @@ func (s *Runs[T, R]) WarnAtStart(run R, pipeline *crds.PipelineSpec, defaults ma
 	// A namespace's defaults are meant only for the runs that they suit. A default group or repository still gives other annotations their effect.
 	own, annotations := R(new(*run)), maps.Clone(run.GetAnnotations())
 	maps.DeleteFunc(annotations, func(name, value string) bool {
-		return value != "" && defaults[name] == value && name != crds.AnnotationConcurrencyGroup && name != crds.AnnotationWorkspaceRepository
+		isDefault := value != "" && defaults[name] == value
+		enablesOthers := name == crds.AnnotationConcurrencyGroup || name == crds.AnnotationWorkspaceRepository
+		return isDefault && !enablesOthers
 	})
 	own.SetAnnotations(annotations)
 	for _, message := range validation.NoEffect(own, pipeline) {

@@ -202,5 +202,8 @@ func (c Config) validationOptions() validation.Options {
 
 // resolverEnabled reports whether the named remote or external resolver can be used.
 func (c Config) resolverEnabled(resolver string) bool {
-	return c.hasRemoteResolvers && resolution.IsRemote(resolver) || c.Resolver != nil && c.Resolver(resolver)
+	if c.hasRemoteResolvers && resolution.IsRemote(resolver) {
+		return true
+	}
+	return c.Resolver != nil && c.Resolver(resolver)
 }

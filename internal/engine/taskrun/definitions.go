@@ -27,7 +27,8 @@ func (p *Pass) observeTask(ctx context.Context) error {
 	}
 	_, failed := taskspec.Source(run, taskspec.Config{Namespace: p.Config.Namespace, ResolverEnabled: p.Config.resolverEnabled})
 	pending := run.IsPending() && !run.HasStarted() && !p.ResolveWhilePending
-	if failed != nil || p.Pod == nil && (pending || run.IsCancelled()) {
+	needsNoTask := p.Pod == nil && (pending || run.IsCancelled())
+	if failed != nil || needsNoTask {
 		return nil //nolint:nilerr // the planner reports an invalid reference, and a pending or cancelled run needs no Task
 	}
 	scope := p.resolutionScope()

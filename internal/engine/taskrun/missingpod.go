@@ -98,7 +98,8 @@ func (p *Pass) podHistory(ctx context.Context, since string) (events []PodEvent,
 
 func (p *Pass) startIsUnknown() bool {
 	ended := p.Run.IsDone() || p.Run.DeletionTimestamp != nil || planner.HoldsFailedAttempt(p.Run)
-	known := status.StepsStarted(p.Run.Status.Steps) || p.DeletedPod != nil || p.Pod != nil && layout.RunUID(p.Pod) == p.Run.UID
+	hasPod := p.Pod != nil && layout.RunUID(p.Pod) == p.Run.UID
+	known := status.StepsStarted(p.Run.Status.Steps) || p.DeletedPod != nil || hasPod
 	return !ended && !known && p.AttemptStarted()
 }
 
@@ -113,7 +114,8 @@ func (a *activeRun) recall(p *Pass) {
 		p.DeletedPod = pod
 	}
 	p.SubmissionUnused = current.version != "" && a.unused == current
-	p.StartRuledOut = p.SubmissionUnused || a.ruledOut == current || p.DeletedPod != nil && status.NeverStarted(p.DeletedPod)
+	deletedUnstarted := p.DeletedPod != nil && status.NeverStarted(p.DeletedPod)
+	p.StartRuledOut = p.SubmissionUnused || a.ruledOut == current || deletedUnstarted
 
 	// The next submission must be later than the events of this one, so that they are never taken for its own.
 	p.PodsVersion = p.r.parts.Caches.PodsVersion()
@@ -134,7 +136,9 @@ func isOlder(a, b string) bool {
 // PodGone records the last state of a deleted pod whose run has not completed. If final is false, the watch missed the deletion, and
 // the pod may have done anything since that state.
 func (r *Reconciler) PodGone(pod *corev1.Pod, final bool) {
-	if key := runKeyOf(pod); key.Name != "" && layout.RunUID(pod) != "" && (final || status.IsComplete(pod)) {
+	key := runKeyOf(pod)
+	belongsToRun := key.Name != "" && layout.RunUID(pod) != ""
+	if belongsToRun && (final || status.IsComplete(pod)) {
 		r.store.updateActiveState(key, func(a *activeRun) { a.runUID, a.deletedPod = cmp.Or(a.runUID, layout.RunUID(pod)), pod })
 	}
 }

@@ -28,7 +28,8 @@ func (p *Pass) observe(ctx context.Context) error {
 	if err := p.observePod(ctx, bypassCache); err != nil {
 		return err
 	}
-	if b := p.store.getActiveState(p.Key).backoff; p.Pod == nil && !p.Run.IsDone() && b.attempt == currentAttempt(p.Run) && b.until.After(time.Now()) {
+	lacksPod := p.Pod == nil && !p.Run.IsDone()
+	if b := p.store.getActiveState(p.Key).backoff; lacksPod && b.attempt == currentAttempt(p.Run) && b.until.After(time.Now()) {
 		p.NotBefore = b.until
 	}
 	switch {
@@ -38,7 +39,7 @@ func (p *Pass) observe(ctx context.Context) error {
 		return nil // the run is waiting to retry a rejected pod, so skip the remaining reads
 	case p.stillWaitsForQuota():
 		p.podWasAbsent, p.runNotReread = true, true
-	case p.Pod == nil && p.Run.Status.TaskSpec != nil && !p.Run.IsDone() && p.Run.DeletionTimestamp == nil:
+	case lacksPod && p.Run.Status.TaskSpec != nil && p.Run.DeletionTimestamp == nil:
 		if err := p.rereadRun(ctx); err != nil || p.Run == nil {
 			return err
 		}
@@ -92,8 +93,9 @@ func (p *Pass) inCreateBackoff(now time.Time) bool {
 // it is a dry run, and a real pod follows only after a status write, which fails if the cached run is stale.
 func (p *Pass) stillWaitsForQuota() bool {
 	b := p.store.getActiveState(p.Key).backoff
-	return b.attempt == currentAttempt(p.Run) && b.overQuotaAt != "" && b.overQuotaAt == p.Run.ResourceVersion &&
-		p.Pod == nil && p.Waiting == nil && !planner.PodSubmitted(p.Run)
+	unchangedSinceRejection := b.attempt == currentAttempt(p.Run) && b.overQuotaAt != "" && b.overQuotaAt == p.Run.ResourceVersion
+	mayHavePod := p.Pod != nil || p.Waiting != nil || planner.PodSubmitted(p.Run)
+	return unchangedSinceRejection && !mayHavePod
 }
 
 // SetPod records the pod that has the attempt's pod name, as either Pod or Waiting.

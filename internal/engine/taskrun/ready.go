@@ -23,7 +23,8 @@ import (
 // Setting the annotation in a mutating webhook would make the API server call the other webhooks twice.
 func (p *Pass) submitPod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod, error) {
 	first := pod
-	if installed := p.r.parts.SidecarPolicyInstalled; installed != nil && status.NeedsReadyAnnotation(pod) && !hasSidecar(pod) && installed() {
+	canStartAtOnce := status.NeedsReadyAnnotation(pod) && !hasSidecar(pod)
+	if installed := p.r.parts.SidecarPolicyInstalled; canStartAtOnce && installed != nil && installed() {
 		first = pod.DeepCopy()
 		first.Annotations[crds.AnnotationReady], first.Annotations[crds.AnnotationNoSidecars] = crds.ReadyValue, "true"
 	}

@@ -249,12 +249,13 @@ func runKey(run *crds.TaskRun) types.NamespacedName {
 
 // isFinalPlan reports whether next is the run's last plan, because the run and its pod have completed.
 func (p *Pass) isFinalPlan(next planner.Plan) bool {
-	if !p.Run.IsDone() || len(next.Actions) > 0 || planner.HasLookups(next) || next.Requeue > 0 || p.PodUncached {
+	hasWork := len(next.Actions) > 0 || planner.HasLookups(next) || next.Requeue > 0
+	if !p.Run.IsDone() || hasWork || p.PodUncached {
 		return false
 	}
 	// The kubelet can report a stopped pod's final phase before the exit of a sidecar, which the run must still record.
 	sidecarRuns := slices.ContainsFunc(p.Run.Status.Sidecars, func(s crds.SidecarState) bool { return s.Running != nil })
-	return !p.OwnsPod() || !sidecarRuns && (p.Pod.Status.Phase == corev1.PodSucceeded || p.Pod.Status.Phase == corev1.PodFailed)
+	return !p.OwnsPod() || !sidecarRuns && status.HasFinalPhase(p.Pod)
 }
 
 // missingPodName returns the name of the run's pod if that pod is deleted or not cached yet. If another

@@ -432,8 +432,8 @@ func Mutations() []Mutation {
 		{
 			Name: "pod-outlives-run", Description: "the pod of a cancelled run keeps running", CaughtBy: "I5b",
 			Dir: "internal/engine/taskrun", Plans: workloadOnly("cancel of a long run"),
-			Old: `	return !ended && !HasStopDeadline(pod) &&`,
-			New: `	return !mutated("pod-outlives-run") && !ended && !HasStopDeadline(pod) &&`,
+			Old: `	isEnding := HasFinalPhase(pod) ||`,
+			New: `	isEnding := mutated("pod-outlives-run") || HasFinalPhase(pod) ||`,
 		},
 		{
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",

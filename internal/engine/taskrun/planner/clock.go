@@ -97,7 +97,8 @@ func (c Clock) TimedOut(pod *corev1.Pod) bool {
 // activeDeadlineSeconds. That is longer than the run's timeout, so the run has timed out too.
 func exceededPodDeadline(pod *corev1.Pod, limit time.Duration) bool {
 	deadline := pod.Spec.ActiveDeadlineSeconds
-	return pod.Status.Reason == status.ReasonDeadlineExceeded && deadline != nil && *deadline == layout.ActiveDeadline(limit) && status.PodFailed(pod)
+	hasOriginalDeadline := deadline != nil && *deadline == layout.ActiveDeadline(limit)
+	return pod.Status.Reason == status.ReasonDeadlineExceeded && hasOriginalDeadline && status.PodFailed(pod)
 }
 
 // UntilTimeout returns the attempt's remaining time, or 0 if it has no deadline.

@@ -26,7 +26,8 @@ func (o *Observation) NodeProblem() string {
 
 // PodMayRunSteps reports whether the attempt's pod may be running steps. A pod whose owner reference was removed still counts.
 func (o *Observation) PodMayRunSteps() bool {
-	return o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[crds.LabelTaskRunUID] == string(o.Run.UID)) && status.MayRunSteps(o.Pod)
+	hasPod := o.Pod != nil && (o.OwnsPod() || o.Pod.Labels[crds.LabelTaskRunUID] == string(o.Run.UID))
+	return hasPod && status.MayRunSteps(o.Pod)
 }
 
 // withNodeProblem replaces the condition's message if the pod's node is not ready. It keeps the reason, because clients

@@ -65,7 +65,8 @@ func withMetadataFirst(metadata *PatchMetadata, p Plan) Plan {
 // runProvenance returns status.provenance: the configured value, plus a resolver Task's source.
 func runProvenance(o *Observation, c Config) *crds.Provenance {
 	ref := o.Run.Spec.TaskRef
-	if ref == nil || ref.Resolver == "" || o.Task == nil || c.OmitRefSource {
+	isFromResolver := ref != nil && ref.Resolver != "" && o.Task != nil
+	if !isFromResolver || c.OmitRefSource {
 		return c.Provenance
 	}
 	return resolution.Provenance(c.Provenance, o.TaskLookup.Source, crds.KindTask, o.Task, o.Task.Spec)

@@ -54,7 +54,8 @@ func (p Plan) String() string {
 
 // HasLookups reports whether the plan ends with a lookup, after which the caller must plan again.
 func HasLookups(p Plan) bool {
-	return len(p.Images) > 0 || p.ReadLog || p.Inquire || p.FindPod
+	looksUpPod := p.ReadLog || p.Inquire || p.FindPod
+	return len(p.Images) > 0 || looksUpPod
 }
 
 // Next returns the next step for a run. It is a pure function and does not modify its arguments.

@@ -61,7 +61,8 @@ func (pl *Planner) state() State {
 
 // beatParentDeadline reports whether the run was cancelled at a deadline of its PipelineRun, although its steps had ended.
 func (pl *Planner) beatParentDeadline() bool {
-	return !pl.isCancelledByUser() && !HoldsFailedAttempt(pl.Run) && pl.OwnsPod() && pl.completedInTime(pl.Pod)
+	hasCurrentPod := !HoldsFailedAttempt(pl.Run) && pl.OwnsPod()
+	return !pl.isCancelledByUser() && hasCurrentPod && pl.completedInTime(pl.Pod)
 }
 
 func (o *Observation) podState() State {

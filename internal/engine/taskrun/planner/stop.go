@@ -83,7 +83,10 @@ func (c Config) KeepsPod(reason crds.TaskRunReason) bool {
 // mustConfirmPodUnstarted reports whether to read the pod from the API server before deleting it. A
 // started pod is kept for its logs, and a stale cache may wrongly show the pod as unstarted.
 func (pl *Planner) mustConfirmPodUnstarted(reason crds.TaskRunReason) bool {
-	return pl.Config.KeepsPod(reason) && status.NeedsStop(pl.Pod) && !status.PodStarted(pl.Pod) && !pl.PodFromServer
+	if !pl.Config.KeepsPod(reason) || !status.NeedsStop(pl.Pod) {
+		return false
+	}
+	return !status.PodStarted(pl.Pod) && !pl.PodFromServer
 }
 
 // DeleteIfUnchanged returns the action that deletes an unstarted pod, with a resourceVersion

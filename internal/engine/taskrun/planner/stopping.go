@@ -165,7 +165,8 @@ func (pl *Planner) endStoppedAttempt() Plan {
 func (pl *Planner) endWithoutReport(stopped *StoppedAttempt) Plan {
 	open := pl.restsOnTimer(stopped.Reason) || stopped.Signalled && !pl.isCancelledByUser()
 	needed := (stopped.NeedsReport || status.HasContainer(pl.Pod, layout.PushContainer)) && pl.NodeProblem() == ""
-	if (open || needed) && pl.Clock.Now.Before(stopped.Until.Time) && !pl.clusterGaveUp() {
+	reportMayCome := pl.Clock.Now.Before(stopped.Until.Time) && !pl.clusterGaveUp()
+	if (open || needed) && reportMayCome {
 		return pl.awaitReport(pl.Run.Status, stopped)
 	}
 	if !pl.PodFromServer {
@@ -204,7 +205,8 @@ func (pl *Planner) failStoppedAttempt(runStatus crds.TaskRunStatus, stopped *Sto
 		p = pl.CompleteAttempt(runStatus, status.Failed(reason, message), stop)
 	}
 	// Delete the pod last, because its status holds the report. Keep it if that report is still to come.
-	if pl.OwnsPod() && pl.Pod.DeletionTimestamp == nil && !pl.Config.KeepsPod(reason) && (status.EndIsReported(pl.Pod) || pl.isCancelledByUser()) {
+	mustDelete := pl.OwnsPod() && pl.Pod.DeletionTimestamp == nil && !pl.Config.KeepsPod(reason)
+	if mustDelete && (status.EndIsReported(pl.Pod) || pl.isCancelledByUser()) {
 		p.Actions = append(p.Actions, DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
 	return p

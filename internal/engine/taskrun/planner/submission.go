@@ -54,14 +54,20 @@ func withoutSubmission(runStatus crds.TaskRunStatus) crds.TaskRunStatus {
 func (pl *Planner) mustTryPod() bool {
 	reason := crds.TaskRunReason(pl.Run.Succeeded().Reason)
 	waited := reason == crds.TaskRunReasonPending || reason == crds.TaskRunReasonExceededResourceQuota
-	return waited && !PodSubmitted(pl.Run) && !pl.PodAdmitted && pl.Waiting == nil
+	hasPassedAdmission := PodSubmitted(pl.Run) || pl.PodAdmitted || pl.Waiting != nil
+	return waited && !hasPassedAdmission
 }
 
 // succeededBeforeDeletion reports whether the last state of the attempt's deleted pod is all that its success needs.
 func (o *Observation) succeededBeforeDeletion() bool {
 	pod := o.DeletedPod
-	return o.Pod == nil && podOwnership(pod, o.Run) == ownedByRun && status.IsComplete(pod) && status.PushDone(pod) && !status.PodFailed(pod) &&
-		!status.AnyStepReceivedSignal(pod) && !status.HasResultsSidecar(pod) && len(status.LoggedMessages(pod)) == 0
+	if o.Pod != nil || podOwnership(pod, o.Run) != ownedByRun {
+		return false
+	}
+	finished := status.IsComplete(pod) && status.PushDone(pod)
+	mayHaveFailed := status.PodFailed(pod) || status.AnyStepReceivedSignal(pod)
+	needsLog := status.HasResultsSidecar(pod) || len(status.LoggedMessages(pod)) > 0
+	return finished && !mayHaveFailed && !needsLog
 }
 
 func (pl *Planner) failLostPod() Plan {
@@ -88,7 +94,8 @@ func (pl *Planner) reportOrReplace(runStatus crds.TaskRunStatus) Plan {
 	if !slices.Contains(refused, string(pl.Pod.UID)) {
 		refused = append(refused, string(pl.Pod.UID))
 	}
-	if !status.RefusedByNode(pl.Pod) || pl.AttemptStarted() || pl.Retried || len(refused) > maxRefusedPods {
+	ranNoStep := status.RefusedByNode(pl.Pod) && !pl.AttemptStarted()
+	if !ranNoStep || pl.Retried || len(refused) > maxRefusedPods {
 		return p
 	}
 	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusRefusedPods: strings.Join(refused, " ")})

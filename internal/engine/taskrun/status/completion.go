@@ -24,7 +24,7 @@ const (
 
 // IsComplete reports whether the pod's steps can make no more progress.
 func IsComplete(pod *corev1.Pod) bool {
-	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+	if HasFinalPhase(pod) {
 		return true
 	}
 	if IsPending(pod) {
@@ -33,15 +33,16 @@ func IsComplete(pod *corev1.Pod) bool {
 	if pod.Status.Phase != corev1.PodRunning {
 		return false
 	}
-	return AllStepsTerminated(pod) && resultsSidecarDone(pod) && PushDone(pod) || FailedStepBlockingNext(pod) != ""
+	allWorkDone := AllStepsTerminated(pod) && resultsSidecarDone(pod) && PushDone(pod)
+	return allWorkDone || FailedStepBlockingNext(pod) != ""
 }
 
 // succeededWhilePending reports whether all containers exited, and all steps succeeded, before the
 // kubelet saw the pod run. The kubelet keeps the phase Pending until it has stopped the sandbox,
 // about a second later. Any other outcome waits for that report, which may name an eviction.
 func succeededWhilePending(pod *corev1.Pod) bool {
-	return AllStepsTerminated(pod) && resultsSidecarDone(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, notTerminated) &&
-		!PodFailed(pod) && !AnyStepReceivedSignal(pod)
+	allExited := AllStepsTerminated(pod) && resultsSidecarDone(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, notTerminated)
+	return allExited && !PodFailed(pod) && !AnyStepReceivedSignal(pod)
 }
 
 func notTerminated(s corev1.ContainerStatus) bool { return s.State.Terminated == nil }
@@ -74,9 +75,11 @@ func IsPending(pod *corev1.Pod) bool {
 
 // NeedsStop reports whether the pod has containers that will not exit unless the pod is stopped.
 func NeedsStop(pod *corev1.Pod) bool {
-	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	return !ended && !HasStopDeadline(pod) && pod.DeletionTimestamp == nil &&
-		(!AllStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !PushDone(pod))
+	isEnding := HasFinalPhase(pod) || HasStopDeadline(pod) || pod.DeletionTimestamp != nil
+	if isEnding {
+		return false
+	}
+	return !AllStepsTerminated(pod) || sidecarKeepsPodRunning(pod) || !PushDone(pod)
 }
 
 // HasStopDeadline reports whether the controller has stopped the pod by lowering its activeDeadlineSeconds.
@@ -89,17 +92,17 @@ func HasStopDeadline(pod *corev1.Pod) bool {
 // fails.
 func sidecarKeepsPodRunning(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return !layout.IsStep(s.Name) && s.State.Terminated == nil && (!isSupervisedSidecar(pod, s.Name) || PodFailed(pod))
+		isLiveSidecar := !layout.IsStep(s.Name) && s.State.Terminated == nil
+		return isLiveSidecar && (!isSupervisedSidecar(pod, s.Name) || PodFailed(pod))
 	})
 }
 
 // PodFailed reports whether a completed pod fails its run. If all steps exited with 0, the run
 // fails only if a step was OOM-killed, or the pod was deleted, evicted or stopped while a step ran.
 func PodFailed(pod *corev1.Pod) bool {
-	if pod.Status.Phase == corev1.PodFailed && !AllStepsTerminated(pod) || IsPodBeingStopped(pod) && AnyStepReceivedSignal(pod) {
-		return true
-	}
-	return firstFailedStep(pod) != nil
+	endedBeforeSteps := pod.Status.Phase == corev1.PodFailed && !AllStepsTerminated(pod)
+	stoppedDuringStep := IsPodBeingStopped(pod) && AnyStepReceivedSignal(pod)
+	return endedBeforeSteps || stoppedDuringStep || firstFailedStep(pod) != nil
 }
 
 // FinishedAt returns when the last step terminated, or the zero time if that is unknown.

@@ -18,7 +18,8 @@ const reasonNotFound = "ContainerStatusUnknown"
 // reports the exit code 255, but only containerd has a reason for it. A step whose command exits with 255 has the entrypoint's report.
 func runtimeMissedExit(status corev1.ContainerStatus) bool {
 	t := status.State.Terminated
-	return t.Reason == "Unknown" || layout.IsStep(status.Name) && t.Reason == "Error" && t.ExitCode == 255 && t.Message == ""
+	exitedWithoutReport := t.Reason == "Error" && t.ExitCode == 255 && t.Message == ""
+	return t.Reason == "Unknown" || layout.IsStep(status.Name) && exitedWithoutReport
 }
 
 // podCondition returns the zero value if the pod has no such condition.
@@ -38,7 +39,8 @@ func DisruptionTarget(pod *corev1.Pod) string {
 // WasDisrupted reports whether the cluster stopped the pod, as in a node shutdown. It is false if a step had already failed by itself.
 func WasDisrupted(pod *corev1.Pod) bool {
 	nodeStopped := slices.Contains([]string{"NodeShutdown", "Terminated", "NodeLost"}, pod.Status.Reason)
-	return (nodeStopped || DisruptionTarget(pod) != "" || LostContainer(pod)) && !stepFailedByItself(pod)
+	stoppedByCluster := nodeStopped || DisruptionTarget(pod) != "" || LostContainer(pod)
+	return stoppedByCluster && !stepFailedByItself(pod)
 }
 
 // stepFailedByItself reports whether the first failed step ended without a signal from the kubelet.
@@ -62,8 +64,9 @@ func LostContainer(pod *corev1.Pod) bool {
 // "is unreachable". If it is empty, the controller may be unable to watch Nodes, so NodeProblem checks the pod's conditions instead.
 // On a lost node, a pod that was ready has Ready=false but still has ContainersReady=true.
 func NodeProblem(pod *corev1.Pod, nodeState string) string {
-	if nodeState == "" && len(pod.Spec.ReadinessGates) == 0 && podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
-		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue {
+	onlyPodIsUnready := podCondition(pod, corev1.PodReady).Status == corev1.ConditionFalse &&
+		podCondition(pod, corev1.ContainersReady).Status == corev1.ConditionTrue
+	if nodeState == "" && onlyPodIsUnready && len(pod.Spec.ReadinessGates) == 0 {
 		nodeState = "is not ready"
 	}
 	if nodeState == "" {

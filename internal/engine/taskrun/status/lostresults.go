@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
 )
@@ -64,7 +65,7 @@ func (raw rawResults) dropTruncatedResults(pod *corev1.Pod, spec *crds.TaskSpec)
 
 // injectedShare names an injected sidecar as the cause of a truncated message, because the same task passes in other namespaces.
 func injectedShare(pod *corev1.Pod) string {
-	native := slices.DeleteFunc(slices.Clone(pod.Spec.InitContainers), func(c corev1.Container) bool { return !isNativeSidecar(c) })
+	native := collect.Filter(pod.Spec.InitContainers, isNativeSidecar)
 	if c, ok := find(slices.Concat(native, pod.Spec.Containers), func(c corev1.Container) bool { return layout.IsInjected(c.Name) }); ok {
 		return fmt.Sprintf(", because injected containers such as %q share the pod's limit", c.Name)
 	}

@@ -129,7 +129,8 @@ func parseResultValue(want crds.ParamType, text string) crds.ParamValue {
 	if want == crds.ParamTypeString || json.Unmarshal([]byte(text), &value) != nil {
 		return crds.NewString(text)
 	}
-	if want == "" && value.Type != crds.ParamTypeString && text[0] != '[' && text[0] != '{' {
+	startsCollection := text[0] == '[' || text[0] == '{' // valid JSON is not empty
+	if want == "" && value.Type != crds.ParamTypeString && !startsCollection {
 		return crds.NewString(text)
 	}
 	if value.Type == crds.ParamTypeString && json.Unmarshal([]byte(text), new(string)) != nil {

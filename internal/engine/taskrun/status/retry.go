@@ -9,7 +9,7 @@ import (
 
 // CauseOf returns the cause of an attempt that failed with this reason. pod is nil if it has none.
 func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
-	if pod != nil && (reason == crds.TaskRunReasonFailureIgnored || reason == crds.TaskRunReasonWorkspacePushFailed && PodFailed(pod)) {
+	if pod != nil && hidesCause(reason, pod) {
 		reason, _ = failureCause(pod)
 	}
 	cause := controls.Cause{Reason: reason}
@@ -51,6 +51,11 @@ func findFailedStep(pod *corev1.Pod) (_ corev1.ContainerStatus, found bool) {
 // ExitCodeKilled is the exit code of a container that received SIGKILL.
 const ExitCodeKilled = 137
 
+// hidesCause reports whether an attempt's reason has replaced the one for which its pod failed.
+func hidesCause(reason crds.TaskRunReason, pod *corev1.Pod) bool {
+	return reason == crds.TaskRunReasonFailureIgnored || reason == crds.TaskRunReasonWorkspacePushFailed && PodFailed(pod)
+}
+
 // UnexplainedKill returns the container of the first failed step if it exited with the code of SIGKILL, and neither the runtime, the
 // entrypoint nor the pod's status says why. Otherwise it returns "". Such a step probably ran out of memory: under the systemd cgroup
 // driver, the cgroup can vanish before containerd has read its OOM counter.
@@ -60,7 +65,9 @@ func UnexplainedKill(pod *corev1.Pod) string {
 		return ""
 	}
 	step := status.State.Terminated
-	if report := parseStepReport(step.Message); step.ExitCode != ExitCodeKilled || step.Reason != "Error" || report.reason != "" || report.receivedSignal {
+	report := parseStepReport(step.Message)
+	isExplained := step.Reason != "Error" || report.reason != "" || report.receivedSignal
+	if step.ExitCode != ExitCodeKilled || isExplained {
 		return ""
 	}
 	return status.Name
@@ -69,7 +76,8 @@ func UnexplainedKill(pod *corev1.Pod) string {
 // KillMayBeEviction is like [SignalMayBeEviction], for a step that failed after its container received a signal.
 func KillMayBeEviction(pod *corev1.Pod) bool {
 	step := firstFailedStep(pod)
-	if pod.Status.Phase != corev1.PodRunning || step == nil || step.Reason == ReasonOOMKilled || IsPodBeingStopped(pod) {
+	seemsUndisturbed := pod.Status.Phase == corev1.PodRunning && !IsPodBeingStopped(pod)
+	if !seemsUndisturbed || step == nil || step.Reason == ReasonOOMKilled {
 		return false
 	}
 	report := parseStepReport(step.Message)

@@ -48,7 +48,9 @@ func SecretFiles(pod *corev1.Pod, container string) (report string, skipped bool
 		if e.Type == entryTypeInternal && e.Key == "Files" {
 			report = e.Value
 		}
-		skipped = skipped || e.Type == entryTypeInternal && e.Key == "Reason" && e.Value == "Skipped"
+		if e.Type == entryTypeInternal && e.Key == "Reason" && e.Value == reasonStepSkipped {
+			skipped = true
+		}
 	}
 	return report, skipped
 }

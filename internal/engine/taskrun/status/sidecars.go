@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/runmessage"
@@ -90,8 +91,10 @@ func CrashLoopingSidecar(pod *corev1.Pod) *failure.Error {
 	}
 	for _, status := range sidecarStatuses(pod) {
 		last := lastTermination(status)
-		started := status.Started != nil && *status.Started
-		if last == nil || last.ExitCode == 0 || started || int(status.RestartCount) < maxSidecarStarts-1 || status.State.Running != nil {
+		hasCrashed := last != nil && last.ExitCode != 0
+		isUp := status.Started != nil && *status.Started || status.State.Running != nil
+		hasStartsLeft := int(status.RestartCount) < maxSidecarStarts-1
+		if !hasCrashed || isUp || hasStartsLeft {
 			continue
 		}
 		reason := crds.TaskRunReasonSidecarFailed
@@ -123,10 +126,13 @@ func describeSidecarCrashes(pod *corev1.Pod) string {
 // failed, the run reports the sidecar's failure as the reason, as Tekton does.
 func sidecarFailure(pod *corev1.Pod) (crds.TaskRunReason, string, bool) {
 	last := FinishedAt(pod)
-	early := slices.DeleteFunc(slices.Clone(pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
+	early := collect.Filter(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		t := s.State.Terminated
-		return !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil ||
-			t.FinishedAt.After(last) || IsPodBeingStopped(pod) && t.FinishedAt.Time.Equal(last)
+		if !strings.HasPrefix(s.Name, layout.SidecarPrefix) || t == nil {
+			return false
+		}
+		stoppedWithSteps := IsPodBeingStopped(pod) && t.FinishedAt.Time.Equal(last)
+		return !t.FinishedAt.After(last) && !stoppedWithSteps
 	})
 	return describeFirstFailedContainer(early, crds.TaskRunReasonSidecarOOM, crds.TaskRunReasonSidecarFailed)
 }
@@ -148,13 +154,15 @@ func UnreadySidecars(pod *corev1.Pod) (names []string) {
 	for _, c := range pod.Spec.InitContainers {
 		status, _ := findContainerStatus(pod.Status.InitContainerStatuses, c.Name)
 		finished := lastTermination(status) != nil && lastTermination(status).ExitCode == 0
-		if isNativeSidecar(c) && c.ReadinessProbe != nil && !status.Ready && !finished {
+		isProbed := isNativeSidecar(c) && c.ReadinessProbe != nil
+		if isProbed && !status.Ready && !finished {
 			names = append(names, c.Name)
 		}
 	}
 	for _, c := range pod.Spec.Containers {
 		status, _ := findContainerStatus(pod.Status.ContainerStatuses, c.Name)
-		if !layout.IsStep(c.Name) && !layout.IsTrailing(c.Name) && !status.Ready && status.State.Terminated == nil {
+		isSidecar := !layout.IsStep(c.Name) && !layout.IsTrailing(c.Name)
+		if isSidecar && !status.Ready && status.State.Terminated == nil {
 			names = append(names, c.Name)
 		}
 	}

@@ -200,7 +200,9 @@ func notBeforeRunStart(states []crds.StepState, pod *corev1.Pod, start *metav1.T
 func StepsAreBlocked(pod *corev1.Pod) bool {
 	return !hasReadyAnnotation(pod) || slices.ContainsFunc(stepStatuses(pod), func(s corev1.ContainerStatus) bool {
 		t := s.State.Terminated
-		return s.State.Waiting != nil && s.LastTerminationState.Terminated == nil || t != nil && t.Reason != reasonNotFound && !ranBeforeTerminating(t)
+		awaitsFirstStart := s.State.Waiting != nil && s.LastTerminationState.Terminated == nil
+		couldNotStart := t != nil && t.Reason != reasonNotFound && !ranBeforeTerminating(t)
+		return awaitsFirstStart || couldNotStart
 	})
 }
 

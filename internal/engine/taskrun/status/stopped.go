@@ -46,13 +46,16 @@ func NeverStarted(pod *corev1.Pod) bool {
 	endedByKubelet := slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), failed)
 	cause := podCondition(pod, corev1.DisruptionTarget).Reason
 	nodeWasLost := cause == "DeletionByPodGC" || cause == "DeletionByTaintManager" || pod.Status.Reason == "NodeLost"
-	return pod.Status.Phase == corev1.PodFailed && !PodStarted(pod) && (endedByKubelet || !nodeWasLost)
+	statusIsFinal := pod.Status.Phase == corev1.PodFailed && (endedByKubelet || !nodeWasLost)
+	return statusIsFinal && !PodStarted(pod)
 }
 
 // RefusedByNode reports whether the kubelet rejected the pod before it created a container, for example with OutOfcpu.
 func RefusedByNode(pod *corev1.Pod) bool {
-	rejected := pod.Spec.NodeName != "" && pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != ReasonDeadlineExceeded
-	return rejected && len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0 && pod.Status.Reason != "" && NeverStarted(pod)
+	failedOnNode := pod.Spec.NodeName != "" && pod.Status.Phase == corev1.PodFailed
+	rejected := failedOnNode && pod.Status.Reason != "" && pod.Status.Reason != ReasonDeadlineExceeded
+	hasNoContainers := len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0
+	return rejected && hasNoContainers && NeverStarted(pod)
 }
 
 // BeforeStop returns a stopped pod as it was before the stop: the steps that the stop ended are still running or waiting.
@@ -64,9 +67,12 @@ func BeforeStop(pod *corev1.Pod) *corev1.Pod {
 	before, failed, interrupted := *pod, false, false
 	before.Status.Phase, before.Status.Reason, before.Status.Message = corev1.PodRunning, "", ""
 	before.Status.ContainerStatuses = slices.Clone(pod.Status.ContainerStatuses)
+	endedWithoutStop := func(t *corev1.ContainerStateTerminated) bool {
+		return endedByItself(t) || failed && parseStepReport(t.Message).reason == reasonStepSkipped
+	}
 	for _, step := range stepStatuses(pod) {
 		t := step.State.Terminated
-		if !interrupted && t != nil && (endedByItself(t) || failed && parseStepReport(t.Message).reason == reasonStepSkipped) {
+		if !interrupted && t != nil && endedWithoutStop(t) {
 			failed = failed || crds.StepFailed(t)
 			continue
 		}
@@ -93,9 +99,12 @@ func endedByItself(step *corev1.ContainerStateTerminated) bool {
 	if step.Reason == reasonNotFound {
 		return false
 	}
+	if step.Reason == ReasonOOMKilled || !ranBeforeTerminating(step) {
+		return true
+	}
 	report := parseStepReport(step.Message)
-	return step.Reason == ReasonOOMKilled || !ranBeforeTerminating(step) ||
-		(report.startedAt != nil || step.ExitCode == 0) && !report.receivedSignal && report.reason != reasonStepSkipped
+	entrypointSawExit := report.startedAt != nil || step.ExitCode == 0
+	return entrypointSawExit && !report.receivedSignal && report.reason != reasonStepSkipped
 }
 
 // StepsFinishedAt returns when the last step finished, or the zero time if that is unknown. Every deadline is compared with this time.
@@ -114,7 +123,8 @@ func StepsFinishedAt(steps []crds.StepState, runStart *metav1.Time) (last time.T
 			last = t.FinishedAt.Time
 		}
 	}
-	if runStart != nil && !first.IsZero() && first.Before(runStart.Time) && !last.IsZero() {
+	precedesRun := runStart != nil && !first.IsZero() && first.Before(runStart.Time)
+	if precedesRun && !last.IsZero() {
 		last = last.Add(runStart.Sub(first))
 	}
 	return last

@@ -42,7 +42,8 @@ func stuckContainers(pod *corev1.Pod) []stuckContainer {
 	var waitingList []stuckContainer
 	add := func(role, name string, status corev1.ContainerStatus) {
 		waiting := status.State.Waiting
-		if waiting != nil && waiting.Reason != "" && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
+		normalReasons := []string{"", "ContainerCreating", "PodInitializing"}
+		if waiting != nil && !slices.Contains(normalReasons, waiting.Reason) {
 			waitingList = append(waitingList, stuckContainer{
 				role: role, name: name, image: imageFromSpec(pod, status), reason: waiting.Reason, message: waiting.Message,
 			})
