@@ -34,16 +34,18 @@ func (c *client) addLogs(ctx context.Context, s *Summary) {
 	failures := s.Failures[:min(len(s.Failures), maxDetailedFailures)]
 	var wg sync.WaitGroup
 	for _, f := range failures {
-		if lines, ok := c.logs[logKey{f.Pod, f.Container}]; ok {
+		if lines, ok := c.logs[logKey{pod: f.Pod, container: f.Container}]; ok {
 			f.Log, f.LogError = lines, ""
 		} else if f.Container != "" && f.LogError == "" {
-			wg.Go(func() { f.Log, f.LogError = c.tail(ctx, s.Namespace, logKey{f.Pod, f.Container}, c.logLines) })
+			wg.Go(func() {
+				f.Log, f.LogError = c.tail(ctx, s.Namespace, logKey{pod: f.Pod, container: f.Container}, c.logLines)
+			})
 		}
 	}
 	wg.Wait()
 	for _, f := range failures {
 		if f.LogError == "" {
-			c.logs[logKey{f.Pod, f.Container}] = f.Log
+			c.logs[logKey{pod: f.Pod, container: f.Container}] = f.Log
 		}
 	}
 	for _, f := range s.Failures {

@@ -43,13 +43,13 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 		}
 		steps := retrymemory.Of(attempt)
 		for container, step := range steps {
-			byContainer[container] = append(byContainer[container], AttemptMemory{i + 1, step})
+			byContainer[container] = append(byContainer[container], AttemptMemory{Attempt: i + 1, Step: step})
 		}
 		killed = append(killed, steps.Names(func(s retrymemory.Step) bool { return s.Killed && !s.Limit.IsZero() })...)
 	}
 	slices.Sort(killed)
 	for _, container := range slices.Compact(killed) {
-		memory := StepMemory{strings.TrimPrefix(container, "step-"), byContainer[container]}
+		memory := StepMemory{Step: strings.TrimPrefix(container, "step-"), Attempts: byContainer[container]}
 		var limits []string
 		for _, attempt := range memory.Attempts {
 			limit := attempt.Limit.String()
@@ -61,8 +61,10 @@ func (t *Task) addMemory(tr *crds.TaskRun) {
 		t.Memory = append(t.Memory, memory)
 		t.Detail = joinNonEmpty("; ", t.Detail, fmt.Sprintf("memory of step %s: %s", memory.Step, strings.Join(limits, " → ")))
 		if last := memory.Attempts[len(memory.Attempts)-1]; t.State == Succeeded && last.IsRaised() {
-			field := memoryField{tr.Labels[crds.LabelPipelineRun], tr.Labels[crds.LabelPipelineTask], memory.Step, limitSource(tr, memory.Step)}
-			t.memoryAdvice = append(t.memoryAdvice, memoryAdvice{field, last.Limit})
+			field := memoryField{
+				pipelineRun: tr.Labels[crds.LabelPipelineRun], task: tr.Labels[crds.LabelPipelineTask], step: memory.Step, source: limitSource(tr, memory.Step),
+			}
+			t.memoryAdvice = append(t.memoryAdvice, memoryAdvice{memoryField: field, limit: last.Limit})
 		}
 	}
 }

@@ -29,10 +29,10 @@ func (c *client) addPausedSteps(ctx context.Context, s *Summary) {
 			return
 		}
 		step := t.Steps[i]
-		log, _ := c.tail(ctx, s.Namespace, logKey{t.debuggedPod, step.container}, lines)
+		log, _ := c.tail(ctx, s.Namespace, logKey{pod: t.debuggedPod, container: step.container}, lines)
 		if slices.ContainsFunc(log, func(line string) bool { return strings.Contains(line, logs.PauseMessage) }) {
 			t.Detail = fmt.Sprintf("step %s has failed and is paused for debugging", step.Name)
-			s.Paused = append(s.Paused, &PausedStep{path, step.Name, t.debuggedPod, step.container})
+			s.Paused = append(s.Paused, &PausedStep{Task: path, Step: step.Name, Pod: t.debuggedPod, Container: step.container})
 		}
 	})
 }

@@ -49,7 +49,7 @@ func (t *Task) begin(ready time.Time, run metav1.Object) {
 // extend appends a phase that lasts until the given time. The timestamps come from the clocks of
 // the API server, the controller and the nodes, so a time in the past adds an empty phase.
 func (t *Task) extend(kind PhaseKind, until time.Time) {
-	phase := Phase{kind, t.end, latest(t.end, until).UTC()}
+	phase := Phase{Kind: kind, Start: t.end, End: latest(t.end, until).UTC()}
 	t.Phases, t.end = append(t.Phases, phase), phase.End
 	if t.Seconds == nil {
 		t.Seconds = &Seconds{}

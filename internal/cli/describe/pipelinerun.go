@@ -91,18 +91,18 @@ func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
 	owned := map[key]metav1.Object{}
 	for _, object := range b.children[pr.Name] {
 		if metav1.IsControlledBy(object, pr) {
-			owned[key{runspec.Kind(object), object.GetName()}] = object
+			owned[key{kind: runspec.Kind(object), name: object.GetName()}] = object
 		}
 	}
 	byTask := map[string][]child{}
 	for _, ref := range pr.Status.ChildReferences {
-		k := key{ref.Kind, ref.Name}
-		byTask[ref.PipelineTaskName] = append(byTask[ref.PipelineTaskName], child{ref, owned[k]})
+		k := key{kind: ref.Kind, name: ref.Name}
+		byTask[ref.PipelineTaskName] = append(byTask[ref.PipelineTaskName], child{ChildStatusReference: ref, object: owned[k]})
 		delete(owned, k)
 	}
 	for k, object := range owned {
 		task := object.GetLabels()[crds.LabelPipelineTask]
-		byTask[task] = append(byTask[task], child{crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object})
+		byTask[task] = append(byTask[task], child{ChildStatusReference: crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object: object})
 	}
 	return byTask
 }

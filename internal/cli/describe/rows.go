@@ -95,7 +95,7 @@ func childNodes(t *Task) []node {
 	}
 	var nodes, finally []node
 	for _, child := range shown {
-		if n := (node{taskRow(child), childNodes(child)}); child.Finally {
+		if n := (node{row: taskRow(child), children: childNodes(child)}); child.Finally {
 			finally = append(finally, n)
 		} else {
 			nodes = append(nodes, n)
@@ -112,7 +112,7 @@ func childNodes(t *Task) []node {
 		nodes = append(nodes, node{row: r})
 	}
 	if len(finally) > 0 {
-		nodes = append(nodes, node{row{name: "finally"}, finally})
+		nodes = append(nodes, node{row: row{name: "finally"}, children: finally})
 	}
 	return nodes
 }

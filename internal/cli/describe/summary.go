@@ -222,7 +222,7 @@ func summarize(snap *snapshot, now time.Time) *Summary {
 	}
 	s.CriticalPath = markCriticalPath(s.Task, "")
 	s.Failures = collectFailures(s.Task)
-	s.Results = collect.Map(s.results, func(r crds.TaskRunResult) Result { return Result{r.Name, r.Value} })
+	s.Results = collect.Map(s.results, func(r crds.TaskRunResult) Result { return Result{Name: r.Name, Value: r.Value} })
 	s.cacheNotes, s.Warnings = cacheNotes(s.Task)
 	s.Warnings = slices.Concat(s.Warnings, runWarnings(s.Task))
 	if snap.podsErr != nil {

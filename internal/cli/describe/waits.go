@@ -64,7 +64,7 @@ const checkController = "; if this lasts, run millrace preflight"
 
 // waitsFor records a wait that the TaskRun's condition does not show, and returns its argument detail.
 func (t *Task) waitsFor(patience time.Duration, detail string) string {
-	t.wait = wait{detail, patience}
+	t.wait = wait{cause: detail, patience: patience}
 	return detail
 }
 

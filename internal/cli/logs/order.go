@@ -68,7 +68,8 @@ func unseenChildren(run *crds.PipelineRun, seen map[string]bool) (children []chi
 		for _, ref := range byTask[task] {
 			if !seen[ref.Name] {
 				seen[ref.Name] = true
-				children = append(children, childRun{ref, run, node != nil && node.Matrix != nil || len(byTask[task]) > 1, upstream})
+				isMatrix := node != nil && node.Matrix != nil || len(byTask[task]) > 1
+				children = append(children, childRun{ChildStatusReference: ref, parent: run, isMatrix: isMatrix, upstream: upstream})
 			}
 		}
 	}

@@ -84,7 +84,7 @@ func (r *deduplicator) accept(line string) (text string, isNew bool) {
 		return text, true
 	}
 	second := timestamp.Truncate(time.Second)
-	m := lineID{timestamp.UnixNano(), maphash.String(r.hashSeed, line)}
+	m := lineID{at: timestamp.UnixNano(), hash: maphash.String(r.hashSeed, line)}
 	if r.expectedRepeats[m] > 0 {
 		if r.expectedRepeats[m]--; r.expectedRepeats[m] == 0 {
 			delete(r.expectedRepeats, m)

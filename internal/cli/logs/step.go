@@ -234,7 +234,7 @@ func (c container) neverStarted(run *crds.TaskRun, attempt int) bool {
 func stepContainers(spec *crds.TaskSpec) (all []container) {
 	for i, step := range cmp.Or(spec, &crds.TaskSpec{}).Steps {
 		name := nameOrUnnamed(step.Name, i)
-		all = append(all, container{"step", name, containerName("step-", name)})
+		all = append(all, container{kind: "step", logPrefix: name, name: containerName("step-", name)})
 	}
 	return all
 }
@@ -242,7 +242,7 @@ func stepContainers(spec *crds.TaskSpec) (all []container) {
 func sidecarContainers(spec *crds.TaskSpec) (all []container) {
 	for i, sidecar := range cmp.Or(spec, &crds.TaskSpec{}).Sidecars {
 		name := containerName("sidecar-", nameOrUnnamed(sidecar.Name, i))
-		all = append(all, container{"container", name, name})
+		all = append(all, container{kind: "container", logPrefix: name, name: name})
 	}
 	return all
 }

@@ -34,7 +34,7 @@ func (p *logPrinter) monitorWaits(ctx context.Context) {
 			if w.InCondition && (!p.Failed || w.Task == "") {
 				continue
 			}
-			id := waitID{w.Kind, w.Name, w.Cause}
+			id := waitID{kind: w.Kind, name: w.Name, cause: w.Cause}
 			if current[id] = since[id]; current[id].IsZero() {
 				current[id] = start
 			}

@@ -41,7 +41,7 @@ func (v *verifier) ownClaims() (claims []ownClaim) {
 		ownedByRun := slices.ContainsFunc(claim.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == crds.KindPipelineRun })
 		uploaded := b.PersistentVolumeClaim != nil && slices.Contains(uploads, b.Name) && ownedByRun
 		if uploaded || b.VolumeClaimTemplate != nil {
-			claims = append(claims, ownClaim{claim, b.Name, uploaded})
+			claims = append(claims, ownClaim{PartialObjectMetadata: claim, workspace: b.Name, uploaded: uploaded})
 		}
 	}
 	return claims

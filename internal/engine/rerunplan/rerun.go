@@ -69,7 +69,7 @@ type task struct {
 func (t *task) willRun() bool { return t.Action == Run || t.Action == Repeat }
 
 func (t *task) setActionf(action Action, format string, args ...any) {
-	t.Step = Step{t.Name, action, fmt.Sprintf(format, args...)}
+	t.Step = Step{Task: t.Name, Action: action, Reason: fmt.Sprintf(format, args...)}
 }
 
 // Decide plans a rerun of source, in which the user asks to continue that run. The error is an UnavailableError, or comes from get.

@@ -43,12 +43,12 @@ func StatusAppend[T any](before, after T, resourceVersion string) ([]byte, error
 		switch {
 		case wasAppendedTo(old, updated):
 			for j := old.Len(); j < updated.Len(); j++ {
-				operations = append(operations, patchOperation{"add", path + "/-", updated.Index(j).Interface()})
+				operations = append(operations, patchOperation{Op: "add", Path: path + "/-", Value: updated.Index(j).Interface()})
 			}
 		case isZeroOrEmpty(updated):
 			operations = append(operations, patchOperation{Op: "remove", Path: path})
 		case updated.Kind() == reflect.Slice || isZeroOrEmpty(old):
-			operations = append(operations, patchOperation{"add", path, updated.Interface()})
+			operations = append(operations, patchOperation{Op: "add", Path: path, Value: updated.Interface()})
 		case updated.Type() == reflect.TypeFor[map[string]string]():
 			oldEntries, _ := reflect.TypeAssert[map[string]string](old)
 			newEntries, _ := reflect.TypeAssert[map[string]string](updated)

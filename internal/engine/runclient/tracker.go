@@ -36,7 +36,7 @@ type Store interface {
 
 func (t *Tracker) markDeleted(key types.NamespacedName, uid types.UID) {
 	if uid != "" { // an empty UID means that the run is not cached, so no stale copy needs to be skipped
-		t.Store.SetDeletion(key, &Deletion{uid, time.Now().Add(AbsentFor)})
+		t.Store.SetDeletion(key, &Deletion{uid: uid, skipUntil: time.Now().Add(AbsentFor)})
 	}
 }
 

@@ -37,7 +37,7 @@ type submission struct {
 }
 
 func submissionOf(run *crds.TaskRun, runStatus crds.TaskRunStatus) submission {
-	return submission{currentAttempt(run), runStatus.Annotations[crds.StatusPodSubmitted]}
+	return submission{attempt: currentAttempt(run), version: runStatus.Annotations[crds.StatusPodSubmitted]}
 }
 
 // Submit calls send, which creates or adopts the attempt's pod. Unless the API server rejects that, the steps may start.
@@ -110,8 +110,11 @@ func (a *activeRun) recall(p *Pass) {
 		a.unused, a.ruledOut = submission{}, submission{}
 	}
 	p.DeletedPod = nil
-	if pod := a.deletedPod; pod != nil && current.attempt == (attemptID{layout.RunUID(pod), pod.Name}) && !isOlder(pod.ResourceVersion, current.version) {
-		p.DeletedPod = pod
+	if pod := a.deletedPod; pod != nil {
+		isOfAttempt := current.attempt == attemptID{runUID: layout.RunUID(pod), podName: pod.Name}
+		if isOfAttempt && !isOlder(pod.ResourceVersion, current.version) {
+			p.DeletedPod = pod
+		}
 	}
 	p.SubmissionUnused = current.version != "" && a.unused == current
 	deletedUnstarted := p.DeletedPod != nil && status.NeverStarted(p.DeletedPod)

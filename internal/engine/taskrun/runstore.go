@@ -81,7 +81,9 @@ type attemptID struct {
 	podName string
 }
 
-func currentAttempt(run *crds.TaskRun) attemptID { return attemptID{run.UID, layout.PodName(run)} }
+func currentAttempt(run *crds.TaskRun) attemptID {
+	return attemptID{runUID: run.UID, podName: layout.PodName(run)}
+}
 
 // cachedSecrets holds the credentials found in a ServiceAccount's Secrets, without the Secret data.
 type cachedSecrets struct {
@@ -111,7 +113,7 @@ func (m *runStore) Deletion(key types.NamespacedName) *runclient.Deletion {
 func (m *runStore) SetDeletion(key types.NamespacedName, d *runclient.Deletion) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, runRecord{m.records[key].active, m.records[key].finished, d})
+	m.putLocked(key, runRecord{active: m.records[key].active, finished: m.records[key].finished, deletion: d})
 }
 
 func (m *runStore) getActiveState(key types.NamespacedName) (state activeRun) {
@@ -195,7 +197,7 @@ func (m *runStore) cachedCredentials(run *crds.TaskRun, names []string, now time
 
 func (m *runStore) cacheCredentials(run *crds.TaskRun, names []string, credentials []pod.Credential, now time.Time) {
 	m.updateActiveState(runKey(run), func(a *activeRun) {
-		a.secrets = cachedSecrets{currentAttempt(run), names, slices.Clone(credentials), now.Add(credentialsTTL)}
+		a.secrets = cachedSecrets{attempt: currentAttempt(run), secretNames: names, credentials: slices.Clone(credentials), expires: now.Add(credentialsTTL)}
 	})
 }
 
@@ -203,7 +205,8 @@ func (m *runStore) markFinished(key types.NamespacedName, p *Pass) {
 	missing, foreign := p.missingPodName()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.putLocked(key, runRecord{nil, finishedRun{p.Run.ResourceVersion, missing, foreign}, m.records[key].deletion})
+	finished := finishedRun{resourceVersion: p.Run.ResourceVersion, missingPodName: missing, foreignPodUID: foreign}
+	m.putLocked(key, runRecord{finished: finished, deletion: m.records[key].deletion})
 }
 
 // finishedAtVersion reports whether the run needed no more work at this resource version.

@@ -79,7 +79,7 @@ func (a *Admitter) Admit(ctx context.Context, q resolution.Query, metadata metav
 	if err != nil {
 		return nil, resolution.Outcome{}, err
 	}
-	id := dryRunKey{string(q.Run.GetUID()), sha256.Sum256(content)}
+	id := dryRunKey{runUID: string(q.Run.GetUID()), digest: sha256.Sum256(content)}
 	// Wait for another run's request with the same definition, because its result may be cached then.
 	var changed []byte
 	var outcome resolution.Outcome

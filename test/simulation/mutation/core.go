@@ -438,8 +438,8 @@ func Mutations() []Mutation {
 		{
 			Name: "logs-deleted", Description: "a completed run's pod is deleted to stop its sidecars", CaughtBy: "I5c",
 			Dir: "internal/engine/taskrun", Plans: workloadOnly("sidecars"),
-			Old: "StopPod{pl.Pod.Name, pl.Pod.UID}\n\t}\n\tp := pl.CompleteAttempt(",
-			New: `map[bool]Action{false: StopPod{pl.Pod.Name, pl.Pod.UID},
+			Old: "StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID}\n\t}\n\tp := pl.CompleteAttempt(",
+			New: `map[bool]Action{false: StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID},
 	true: DeletePod{Name: pl.Pod.Name, UID: pl.Pod.UID}}[mutated("logs-deleted")]
 	}
 	p := pl.CompleteAttempt(`,

@@ -59,7 +59,7 @@ type Metrics func(resource string, queued func() int) (waited func(time.Duration
 // the Succeeded condition's status and reason. Call Watch before any other method.
 func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(types.NamespacedName), metrics Metrics) func(indexer.Change) {
 	s := &runKind{
-		cacheAndClient: cacheAndClient{cache, api}, enqueueRun: enqueue,
+		cacheAndClient: cacheAndClient{cache: cache, api: api}, enqueueRun: enqueue,
 		statusField: wire.NewFacet("status.conditions[type=Succeeded].status"), reasonField: wire.NewFacet("status.conditions[type=Succeeded].reason"),
 	}
 	s.byGroup = indexer.AddIndex(cache, "concurrency", s.addGroupIndexKeys)
@@ -100,7 +100,7 @@ func groupLeftBy(c indexer.Change) (group groupKey, lost bool) {
 	if oldLabel == "" || newLabel == oldLabel {
 		return group, false
 	}
-	return groupKey{strings.Clone(c.Key.Namespace), strings.Clone(oldLabel)}, true
+	return groupKey{namespace: strings.Clone(c.Key.Namespace), nameHash: strings.Clone(oldLabel)}, true
 }
 
 // handleMemberChange enqueues the head of a queue when a member leaves or its spec changes.
@@ -171,7 +171,7 @@ func (g *Groups) rootRun(s *runKind, cached indexer.Metadata) (string, types.UID
 // Admit reserves a slot for a run that has [Joined] its group and has not started. It
 // returns nil if the run may start. It also cancels the group's superseded runs.
 func (g *Groups) Admit(ctx context.Context, run metav1.Object) (*Wait, error) {
-	group := groupKey{run.GetNamespace(), run.GetLabels()[Label]}
+	group := groupKey{namespace: run.GetNamespace(), nameHash: run.GetLabels()[Label]}
 	d := g.decideAdmission(group, run)
 	if d.needsCacheSync {
 		if retry, err := g.syncCaches(ctx, group); err != nil {

@@ -42,7 +42,7 @@ func subjectOf(run metav1.Object, vars variables.Set) string {
 
 // subjectKey returns the index key of a group's runs with one subject. Completed runs keep it.
 func subjectKey(namespace, label, subject string) groupKey {
-	return groupKey{strings.Clone(namespace), label + "/" + subject}
+	return groupKey{namespace: strings.Clone(namespace), nameHash: label + "/" + subject}
 }
 
 func addSubjectKey(run *wire.Object, add func(groupKey)) {

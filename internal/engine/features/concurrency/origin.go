@@ -30,11 +30,11 @@ func rankOfOrigin(o origin.Origin) rank {
 	case o.Creator == origin.User:
 		return rank{} // nothing shows why a user started a run
 	case o.Kind == origin.PullRequest:
-		return rank{o.Creator, pullRequest}
+		return rank{creator: o.Creator, event: pullRequest}
 	case o.Kind == origin.Branch, o.Kind == origin.Tag:
-		return rank{o.Creator, push}
+		return rank{creator: o.Creator, event: push}
 	default:
-		return rank{o.Creator, unknownEvent}
+		return rank{creator: o.Creator, event: unknownEvent}
 	}
 }
 

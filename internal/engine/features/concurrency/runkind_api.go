@@ -60,7 +60,7 @@ func (s *runKind) groupOf(run *wire.Object) (key groupKey, ok bool) {
 	if label == "" || s.completed(run) {
 		return key, false
 	}
-	return groupKey{strings.Clone(run.Key().Namespace), strings.Clone(label)}, true
+	return groupKey{namespace: strings.Clone(run.Key().Namespace), nameHash: strings.Clone(label)}, true
 }
 
 func (s *runKind) addGroupIndexKeys(run *wire.Object, add func(groupKey)) {

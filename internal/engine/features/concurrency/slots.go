@@ -29,7 +29,8 @@ func ancestorSlots(o *wire.Object) (slots []slot) {
 	}
 	for name, holder := range o.Labels() {
 		if label, ok := strings.CutPrefix(name, crds.LabelSlot); ok && label != "" && holder != string(o.UID()) {
-			slots = append(slots, slot{groupKey{strings.Clone(o.Key().Namespace), strings.Clone(label)}, types.UID(strings.Clone(holder))})
+			group := groupKey{namespace: strings.Clone(o.Key().Namespace), nameHash: strings.Clone(label)}
+			slots = append(slots, slot{group: group, holderUID: types.UID(strings.Clone(holder))})
 		}
 	}
 	return slots
@@ -62,7 +63,7 @@ func (descendants *descendantIndex) slotsInUse(o *wire.Object) []slot {
 // WatchPods registers the cache of TaskRun pods and returns its event handler. selector is the
 // label selector for those pods. Call WatchPods after [Groups.Watch].
 func (g *Groups) WatchPods(cache *indexer.Indexer, api rest.Interface, selector string) func(indexer.Change) {
-	g.podClient, g.podSelector = &cacheAndClient{cache, api}, selector
+	g.podClient, g.podSelector = &cacheAndClient{cache: cache, api: api}, selector
 	g.podIndex = g.addDescendantIndex(cache, mayRunSteps)
 	return func(c indexer.Change) { g.handleDescendantChange(g.podIndex, c) }
 }
@@ -127,7 +128,7 @@ func slotHolders(members map[types.UID]*member) (holders []*member) {
 // if one of holders has failed or been deleted. That run's pod may be running but not cached yet.
 func (g *Groups) requireRelistIfHolderFailedLocked(group groupKey, holders []*member) {
 	for _, m := range holders {
-		if g.isSlotHeldLocked(slot{group, m.UID}) {
+		if g.isSlotHeldLocked(slot{group: group, holderUID: m.UID}) {
 			continue
 		}
 		if run, ok := m.kind.cache.Object(m.key); !ok || run.UID() != m.UID || !m.kind.succeeded(run) {
@@ -147,7 +148,7 @@ func (g *Groups) formerSlotHoldersLocked(group groupKey) map[types.UID]formerSlo
 	for _, descendants := range g.descendantIndexes {
 		for _, o := range descendants.byGroup.Objects(group) {
 			uid, _ := o.Label(crds.LabelSlot + group.nameHash)
-			s := slot{group, types.UID(uid)}
+			s := slot{group: group, holderUID: types.UID(uid)}
 			if _, found := holders[s.holderUID]; found || g.isSlotHeldLocked(s) || g.mayStayCorrupt(descendants, o) {
 				continue
 			}
@@ -180,7 +181,7 @@ func (g *Groups) findSlotHolder(s slot, o *wire.Object) (holder formerSlotHolder
 			return holder, false
 		}
 		visited[owner.UID] = true
-		holder = formerSlotHolder{fmt.Sprintf("%s %q", owner.Kind, owner.Name), math.MaxInt}
+		holder = formerSlotHolder{name: fmt.Sprintf("%s %q", owner.Kind, owner.Name), concurrencyLimit: math.MaxInt}
 		if o = g.cachedOwnerRun(s.group.namespace, owner); o == nil {
 			return holder, owner.Kind == crds.KindTaskRun || owner.Kind == crds.KindPipelineRun
 		}

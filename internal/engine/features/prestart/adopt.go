@@ -86,7 +86,7 @@ func (a discardPod) String() string {
 }
 
 func discard(waiting *corev1.Pod, because string) discardPod {
-	return discardPod{waiting.Name, waiting.UID, waiting.ResourceVersion, because}
+	return discardPod{Name: waiting.Name, UID: waiting.UID, Version: waiting.ResourceVersion, Because: because}
 }
 
 // planAdoption returns the action that adopts the waiting pod, or the reason to replace that pod.

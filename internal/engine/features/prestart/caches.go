@@ -116,7 +116,7 @@ func newCaches(pods, taskRuns, pipelineRuns *indexer.Indexer) caches {
 			}
 		}),
 		waiting: newSummaries(pods, "waiting", IsWaiting, func(pod *corev1.Pod) runFootprint {
-			return runFootprint{footprintOf(pod), types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[crds.LabelPipelineRun]}}
+			return runFootprint{footprint: footprintOf(pod), run: types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[crds.LabelPipelineRun]}}
 		}),
 		blockedPods: newSummaries(pods, "blocked", f.isBlockedPod, podShortage),
 		overQuota:   newSummaries(taskRuns, "over quota", f.isOverQuota, quotaShortage),
@@ -214,7 +214,7 @@ func (s *summaries[S]) all() (all []S) {
 	s.mu.Unlock()
 	current := make(map[version]S, len(previous))
 	for _, g := range s.matching.ListMetadata(struct{}{}) {
-		v := version{types.UID(strings.Clone(string(g.UID()))), strings.Clone(g.ResourceVersion())}
+		v := version{uid: types.UID(strings.Clone(string(g.UID()))), resourceVersion: strings.Clone(g.ResourceVersion())}
 		summary, ok := previous[v]
 		if !ok {
 			summary = s.summarize(g.Peek())

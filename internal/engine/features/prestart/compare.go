@@ -55,7 +55,9 @@ func compare(waiting *corev1.Pod, built pod.Output) (adoption, error) {
 	if hasEarlyPlaceholder(waiting) {
 		return adoption{}, errors.New("a webhook has copied a placeholder to a field that cannot be set later")
 	}
-	a := adoption{pickKeys(ordinary.Labels, waiting.Labels, lateLabels()), pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations())}
+	a := adoption{
+		Labels: pickKeys(ordinary.Labels, waiting.Labels, lateLabels()), Annotations: pickKeys(ordinary.Annotations, waiting.Annotations, lateAnnotations()),
+	}
 	if ordinary.Annotations[crds.AnnotationReady] == "" {
 		delete(a.Annotations, crds.AnnotationReady) // keep a value that admission has set
 	}

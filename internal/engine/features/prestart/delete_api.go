@@ -78,7 +78,7 @@ func (m *Manager) failDeletion(pod *corev1.Pod, atLeast time.Duration) time.Dura
 	m.mu.Lock()
 	delete(m.deleting, pod.UID)
 	delay := min(max(2*m.backoffs[pod.UID].delay, atLeast), maxDeleteRetry)
-	m.backoffs[pod.UID] = deleteBackoff{pod.ResourceVersion, delay, time.Now().Add(delay)}
+	m.backoffs[pod.UID] = deleteBackoff{resourceVersion: pod.ResourceVersion, delay: delay, notBefore: time.Now().Add(delay)}
 	m.mu.Unlock()
 	cached, ok := m.caches.pods.Object(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name})
 	if !ok || cached.ResourceVersion() != pod.ResourceVersion { // the event that ends the backoff may have been handled already

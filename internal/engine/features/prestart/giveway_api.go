@@ -45,9 +45,9 @@ func (m *Manager) giveWay(ctx context.Context, key types.NamespacedName) (requeu
 	for _, pod := range m.undeletedPods(key) {
 		switch must, recheck := mustGiveWay(footprintOf(pod), shortages, time.Now()); {
 		case metav1.GetControllerOf(pod) == nil: // the run was deleted with --cascade=orphan
-			deletions = append(deletions, deletion{pod, waitingpod.Unneeded})
+			deletions = append(deletions, deletion{pod: pod, why: waitingpod.Unneeded})
 		case must:
-			deletions = append(deletions, deletion{pod, waitingpod.GaveWay})
+			deletions = append(deletions, deletion{pod: pod, why: waitingpod.GaveWay})
 		default:
 			requeue = timing.Soonest(requeue, recheck)
 		}

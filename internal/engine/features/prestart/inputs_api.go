@@ -41,12 +41,12 @@ func (u imageUse) alwaysPulls() bool {
 func imageUses(p *corev1.Pod) (uses []imageUse) {
 	for _, containers := range [][]corev1.Container{p.Spec.InitContainers, p.Spec.Containers} {
 		for i := range containers {
-			uses = append(uses, imageUse{"container " + containers[i].Name, &containers[i].Image, containers[i].ImagePullPolicy})
+			uses = append(uses, imageUse{by: "container " + containers[i].Name, image: &containers[i].Image, pullPolicy: containers[i].ImagePullPolicy})
 		}
 	}
 	for _, v := range p.Spec.Volumes {
 		if v.Image != nil {
-			uses = append(uses, imageUse{"volume " + v.Name, &v.Image.Reference, v.Image.PullPolicy})
+			uses = append(uses, imageUse{by: "volume " + v.Name, image: &v.Image.Reference, pullPolicy: v.Image.PullPolicy})
 		}
 	}
 	return uses
@@ -58,13 +58,13 @@ func resolveTags(ctx context.Context, p *taskrun.Pass, built *corev1.Pod) (map[s
 	tags := map[string]bool{}
 	for _, u := range uses {
 		if u.pullPolicy == corev1.PullNever {
-			return nil, unverifiableError{fmt.Sprintf("only the node knows the image %q", *u.image), "name the image by digest"}
+			return nil, unverifiableError{cause: fmt.Sprintf("only the node knows the image %q", *u.image), fix: "name the image by digest"}
 		}
 		tags[*u.image] = true
 	}
 	digests, err := p.ResolveImages(ctx, slices.Sorted(maps.Keys(tags)), registryWait)
 	if errors.Is(err, taskrun.ErrUnresolvedImage) && ctx.Err() == nil {
-		return nil, unverifiableError{err.Error(), "name the image by digest"} // a registry's error must not pass for the API server's
+		return nil, unverifiableError{cause: err.Error(), fix: "name the image by digest"} // a registry's error must not pass for the API server's
 	}
 	byUse := map[string]string{}
 	for _, u := range uses {

@@ -146,7 +146,7 @@ func (m *Manager) trackRun(run *crds.PipelineRun) *runState {
 	defer m.mu.Unlock()
 	state := m.runs[key]
 	if state == nil || state.uid != run.UID {
-		state = &runState{run.UID, map[string]attempt{}, map[string]claimUse{}}
+		state = &runState{uid: run.UID, attempts: map[string]attempt{}, claims: map[string]claimUse{}}
 	}
 	if run.IsDone() {
 		delete(m.runs, key)

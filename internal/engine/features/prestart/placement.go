@@ -48,7 +48,9 @@ type podPlacement struct {
 }
 
 func placementOf(pod *corev1.Pod) podPlacement {
-	return podPlacement{pod.Spec.NodeName, pod.Labels[placement.LabelGroup], pod.Annotations[placement.AnnotationAssistant], claimNames(pod)}
+	return podPlacement{
+		node: pod.Spec.NodeName, group: pod.Labels[placement.LabelGroup], assistant: pod.Annotations[placement.AnnotationAssistant], claims: claimNames(pod),
+	}
 }
 
 // followsPredecessors reports whether a waiting pod holds only the coscheduling group and the

@@ -58,7 +58,7 @@ func plan(o observation, now time.Time) actions {
 	for _, pod := range o.pods {
 		hasPod[taskRunOf(pod)] = true
 		if why := o.whyDelete(pod); why != "" {
-			a.deletions = append(a.deletions, deletion{pod, why})
+			a.deletions = append(a.deletions, deletion{pod: pod, why: why})
 		} else {
 			a.room--
 		}

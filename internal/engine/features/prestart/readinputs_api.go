@@ -42,7 +42,7 @@ const clusterCA = "kube-root-ca.crt"
 // instead of content, because the kubelet may have read a value that a later write has undone.
 func ReadInputs(ctx context.Context, core rest.Interface, pod *corev1.Pod) (Inputs, error) {
 	if source := unverifiableSource(&pod.Spec); source != "" {
-		return nil, unverifiableError{"it has " + source, "let the task read only Secrets, ConfigMaps and PVCs"}
+		return nil, unverifiableError{cause: "it has " + source, fix: "let the task read only Secrets, ConfigMaps and PVCs"}
 	}
 	spec := pod.Spec
 	spec.Volumes = collect.Filter(spec.Volumes, func(v corev1.Volume) bool { return v.Name != taskpod.ClusterCAVolume }) // no step reads that one
@@ -58,7 +58,7 @@ func ReadInputs(ctx context.Context, core rest.Interface, pod *corev1.Pod) (Inpu
 			return nil, err
 		}
 		if state.ResourceVersion == "" && i < len(visible) { // an earlier task could create the object and delete it again, without a trace
-			return nil, unverifiableError{object.String() + " does not exist", "create it before the run starts"}
+			return nil, unverifiableError{cause: object.String() + " does not exist", fix: "create it before the run starts"}
 		}
 		inputs[object.String()] = state.ResourceVersion
 	}
@@ -138,10 +138,10 @@ func CheckContainers(built, admitted *corev1.Pod) error {
 	for _, c := range slices.Concat(admitted.Spec.InitContainers, admitted.Spec.Containers) {
 		i := slices.IndexFunc(own, func(other corev1.Container) bool { return other.Name == c.Name })
 		if i < 0 {
-			return unverifiableError{fmt.Sprintf("a webhook has added the container %q", c.Name), "exempt the run's pods from that webhook"}
+			return unverifiableError{cause: fmt.Sprintf("a webhook has added the container %q", c.Name), fix: "exempt the run's pods from that webhook"}
 		}
 		if _, digest, pinned := strings.Cut(own[i].Image, "@"); pinned && !strings.HasSuffix(c.Image, digest) {
-			return unverifiableError{fmt.Sprintf("a webhook has replaced the image of the container %q", c.Name), "let the webhook keep the digest"}
+			return unverifiableError{cause: fmt.Sprintf("a webhook has replaced the image of the container %q", c.Name), fix: "let the webhook keep the digest"}
 		}
 	}
 	return nil

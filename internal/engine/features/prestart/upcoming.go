@@ -122,7 +122,7 @@ func upcomingTasks(d *dag.DAG, limit int, declared declaredResults) (upcoming []
 		case t.Kind() != crds.KindTaskRun:
 		case d.DependencySkipped(t) || len(d.UnresolvedRefs(refs)) > 0 || d.TimeoutOrEmptyMatrixSkipReason(t) != "": // it will not run
 		default:
-			upcoming = append(upcoming, upcomingTask{t, after, limit})
+			upcoming = append(upcoming, upcomingTask{Task: t, After: after, MaxChildren: limit})
 		}
 	}
 	return withinLimits(d, upcoming)

@@ -55,7 +55,8 @@ func withMetadataFirst(metadata *PatchMetadata, p Plan) Plan {
 	first, rest := *metadata, p.Actions
 	if len(rest) > 0 {
 		if own, ok := rest[0].(PatchMetadata); ok {
-			first, rest = PatchMetadata{collect.Merged(first.Labels, own.Labels), collect.Merged(first.Annotations, own.Annotations)}, rest[1:]
+			first = PatchMetadata{Labels: collect.Merged(first.Labels, own.Labels), Annotations: collect.Merged(first.Annotations, own.Annotations)}
+			rest = rest[1:]
 		}
 	}
 	p.Actions = append([]Action{first}, rest...)

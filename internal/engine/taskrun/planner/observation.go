@@ -147,9 +147,9 @@ type EventCheck struct {
 // reads.
 func (e EventCheck) Next(pod types.UID, now time.Time, warning string) EventCheck {
 	if e.podUID != pod {
-		return EventCheck{pod, now, warning, firstEventCheckDelay}
+		return EventCheck{podUID: pod, readAt: now, warning: warning, recheckDelay: firstEventCheckDelay}
 	}
-	return EventCheck{pod, now, warning, max(firstEventCheckDelay, 2*e.recheckDelay)}
+	return EventCheck{podUID: pod, readAt: now, warning: warning, recheckDelay: max(firstEventCheckDelay, 2*e.recheckDelay)}
 }
 
 // IsFresh reports whether the last read for this pod is recent enough.

@@ -40,7 +40,7 @@ func (pl *Planner) withRefresh(p Plan) Plan {
 	case wait > 0 && wait <= delay: // a longer wait comes from another replica's clock
 		p.Requeue = timing.Soonest(p.Requeue, wait)
 	default:
-		p.Actions = append(p.Actions, RefreshPod{pl.Pod.Name, pl.Pod.UID, next})
+		p.Actions = append(p.Actions, RefreshPod{Name: pl.Pod.Name, UID: pl.Pod.UID, ReleasedAt: next})
 	}
 	return p
 }

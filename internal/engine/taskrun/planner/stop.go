@@ -67,7 +67,7 @@ func previousStatusSuffix(c crds.Condition) string {
 func stopOrDeletePod(pod *corev1.Pod, keep bool) Action {
 	switch {
 	case keep && status.PodStarted(pod):
-		return StopPod{pod.Name, pod.UID}
+		return StopPod{Name: pod.Name, UID: pod.UID}
 	case status.PodStarted(pod):
 		return DeletePod{Name: pod.Name, UID: pod.UID}
 	default:
@@ -93,7 +93,7 @@ func (pl *Planner) mustConfirmPodUnstarted(reason crds.TaskRunReason) bool {
 // precondition. If the pod has started in the meantime, deleting it would lose its logs and the
 // evidence that it used the run's PVCs or changed its workspace files.
 func DeleteIfUnchanged(pod *corev1.Pod) DeletePod {
-	return DeletePod{pod.Name, pod.UID, pod.ResourceVersion}
+	return DeletePod{Name: pod.Name, UID: pod.UID, Version: pod.ResourceVersion}
 }
 
 // cleanUpCompletedRun stops a pod that is still running, and updates the sidecar states.

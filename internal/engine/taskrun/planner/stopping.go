@@ -92,7 +92,7 @@ func (pl *Planner) awaitReport(runStatus crds.TaskRunStatus, stopped *StoppedAtt
 	waiting := pl.withNodeProblem(status.InProgress(crds.TaskRunReasonRunning, message))
 	p := pl.PatchStatus("the attempt ends with its pod's last report: "+string(stopped.Reason), pl.WithCondition(runStatus, waiting))
 	if status.NeedsStop(pl.Pod) {
-		p.Actions = append(p.Actions, StopPod{pl.Pod.Name, pl.Pod.UID})
+		p.Actions = append(p.Actions, StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
 	p.Requeue = pl.CapDelayIfPodUncached(stopped.Until.Sub(pl.Clock.Now))
 	return p
@@ -195,7 +195,7 @@ func (pl *Planner) failStoppedAttempt(runStatus crds.TaskRunStatus, stopped *Sto
 	}
 	var stop Action
 	if pl.OwnsPod() && status.NeedsStop(pl.Pod) {
-		stop = StopPod{pl.Pod.Name, pl.Pod.UID}
+		stop = StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID}
 	}
 	runStatus.Results, runStatus.Artifacts = stopped.Results, stopped.Artifacts
 	var p Plan

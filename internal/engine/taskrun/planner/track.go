@@ -64,7 +64,7 @@ func (pl *Planner) updateStatusFromPod() Plan {
 		}
 	}
 	if status.NeedsReadyAnnotation(pod) && !HasLookups(p) {
-		p.Actions = append(p.Actions, MarkPodReady{pod.Name, pod.UID})
+		p.Actions = append(p.Actions, MarkPodReady{Name: pod.Name, UID: pod.UID})
 	}
 	return pl.withRefresh(p)
 }
@@ -142,7 +142,7 @@ func (pl *Planner) ReportCompleted(runStatus crds.TaskRunStatus) Plan {
 	}
 	var stop Action
 	if status.NeedsStop(pl.Pod) {
-		stop = StopPod{pl.Pod.Name, pl.Pod.UID}
+		stop = StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID}
 	}
 	p := pl.CompleteAttempt(out.Status, out.Condition, stop)
 	p.Actions = append(out.Actions, p.Actions...)
@@ -164,7 +164,7 @@ func (pl *Planner) failUnstartablePod(runStatus crds.TaskRunStatus, failed *fail
 		return pl.StopAndAwaitReport(out, StoppedAttempt{})
 	}
 	if status.PodStarted(pl.Pod) { // stop the pod instead of deleting it, to keep its logs
-		return pl.CompleteAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{pl.Pod.Name, pl.Pod.UID})
+		return pl.CompleteAttempt(runStatus, status.Failed(failed.Reason, failed.Message), StopPod{Name: pl.Pod.Name, UID: pl.Pod.UID})
 	}
 	return pl.CompleteAttempt(runStatus, status.Failed(failed.Reason, failed.Message), DeleteIfUnchanged(pl.Pod))
 }

@@ -78,11 +78,11 @@ func parseTerminationMessage(message string) ([]messageEntry, error) {
 	index := make(map[id]int, len(decoded))
 	var entries []messageEntry
 	for _, e := range decoded {
-		if i, seen := index[id{e.Key, e.Type}]; seen {
+		if i, seen := index[id{key: e.Key, kind: e.Type}]; seen {
 			entries[i] = e
 			continue
 		}
-		index[id{e.Key, e.Type}] = len(entries)
+		index[id{key: e.Key, kind: e.Type}] = len(entries)
 		entries = append(entries, e)
 	}
 	return entries, nil

@@ -204,7 +204,7 @@ func readResults(pod *corev1.Pod, log []byte) rawResults {
 		case line.Error != "":
 			raw.readErrors = append(raw.readErrors, fmt.Sprintf("%q cannot be read: %s", line.Name, line.Error))
 		case line.Size > 0:
-			raw.oversizedResults = append(raw.oversizedResults, oversizedResult{line.Step, line.Name, line.Size})
+			raw.oversizedResults = append(raw.oversizedResults, oversizedResult{container: line.Step, name: line.Name, size: line.Size})
 		case line.Step == "":
 			raw.taskResultValues[line.Name] += line.Value // append, because a long value is split across several log lines
 		default:

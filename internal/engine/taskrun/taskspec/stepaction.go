@@ -99,7 +99,7 @@ type stepActionError struct {
 func (s taskSubstituter) inlineStepAction(step crds.Step, action crds.StepActionSpec, passed crds.Params) (crds.Step, error) {
 	err := checkStepAction(action, passed)
 	if err != nil {
-		return step, stepActionError{err, crds.TaskRunReasonFailedResolution}
+		return step, stepActionError{error: err, reason: crds.TaskRunReasonFailedResolution}
 	}
 	if s.Params, err = s.stepActionParams(action, passed); err != nil {
 		return step, err
@@ -109,10 +109,10 @@ func (s taskSubstituter) inlineStepAction(step crds.Step, action crds.StepAction
 		return step, err
 	}
 	if err := checkUsedDefaults(action.Params, passed, body); err != nil {
-		return step, stepActionError{err, crds.TaskRunReasonFailedResolution}
+		return step, stepActionError{error: err, reason: crds.TaskRunReasonFailedResolution}
 	}
 	if err := checkStepActionReferences(s.Params.Faults); err != nil {
-		return step, stepActionError{err, crds.TaskRunReasonPodCreationFailed}
+		return step, stepActionError{error: err, reason: crds.TaskRunReasonPodCreationFailed}
 	}
 	step.Ref, step.Params = nil, nil
 	step.Image, step.Command, step.Args, step.Script = body.Image, body.Command, body.Args, body.Script
@@ -200,7 +200,7 @@ func (s taskSubstituter) stepActionParams(action crds.StepActionSpec, passed crd
 	v.Budget, v.Faults = s.Params.Budget, &variables.Faults{}
 	declared, err := variables.Resolve(action.Params, passed, v.Budget)
 	if err != nil {
-		return v, stepActionError{err, crds.TaskRunReasonFailedResolution}
+		return v, stepActionError{error: err, reason: crds.TaskRunReasonFailedResolution}
 	}
 	inherited := maps.Clone(s.paramValues)
 	maps.DeleteFunc(inherited, func(name string, _ crds.ParamValue) bool { _, ok := declared[name]; return ok })
@@ -216,7 +216,7 @@ func (s taskSubstituter) stepActionParams(action crds.StepActionSpec, passed crd
 		}
 	}
 	if len(mistyped) > 0 {
-		return v, stepActionError{fmt.Errorf("param types don't match the user-specified type: %v", mistyped), reason}
+		return v, stepActionError{error: fmt.Errorf("param types don't match the user-specified type: %v", mistyped), reason: reason}
 	}
 	return v, nil
 }
