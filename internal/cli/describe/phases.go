@@ -37,9 +37,9 @@ type Seconds struct {
 	Steps    int64 `json:"steps"`
 }
 
-// begin starts the timeline when the task became ready, or at its run's creation if that is earlier
+// startTimeline starts the timeline when the task became ready, or at its run's creation if that is earlier
 // or ready is unknown.
-func (t *Task) begin(ready time.Time, run metav1.Object) {
+func (t *Task) startTimeline(ready time.Time, run metav1.Object) {
 	t.RunName, t.end = run.GetName(), run.GetCreationTimestamp().UTC()
 	if !ready.IsZero() {
 		t.end = earliest(ready, t.end)

@@ -43,7 +43,7 @@ type child struct {
 func (b *builder) pipelineRun(pr *crds.PipelineRun, ready, now time.Time) *Task {
 	t := newRunTask(crds.KindPipelineRun, pr.Succeeded())
 	t.failedFirst, t.warnings = pr.Status.Annotations[crds.StatusFailedFirst], runwarning.Of(pr.Status.Annotations)
-	t.begin(ready, pr)
+	t.startTimeline(ready, pr)
 	// A child that outlives its run, such as an abandoned CustomRun, does not stretch the timeline.
 	end := latest(t.end, endOf(pr.Succeeded(), pr.Status.CompletionTime, now))
 	t.extend(Queueing, earliest(end, cmp.Or(timeOf(pr.Status.StartTime), end)))

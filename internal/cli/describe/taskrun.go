@@ -67,7 +67,7 @@ func (b *builder) taskRun(tr *crds.TaskRun, ready, now time.Time) *Task {
 	_ = json.Unmarshal([]byte(tr.Status.Annotations[crds.StatusCaches]), &t.Caches) // most runs have none
 	t.hasRunWarnings = tr.Status.Annotations[crds.StatusWarnings] != ""
 	t.Usage = stepusage.Of(tr.Status)
-	t.begin(ready, tr)
+	t.startTimeline(ready, tr)
 	for _, attempt := range attempts(tr) {
 		b.addAttempt(t, tr, attempt, now)
 	}
@@ -372,7 +372,7 @@ func customRun(cr *crds.CustomRun, ready, now time.Time) *Task {
 		t.State = Cancelled // each controller chooses its own reason
 	}
 	t.Retries = len(cr.Status.RetriesStatus)
-	t.begin(ready, cr)
+	t.startTimeline(ready, cr)
 	end := endOf(cr.Succeeded(), cr.Status.CompletionTime, now)
 	kind := "custom task"
 	if ref := cr.Spec.CustomRef; ref != nil {

@@ -46,7 +46,7 @@ func (p *Pass) act(ctx context.Context, next planner.Plan) (replan bool, result 
 	case next.ReadLog:
 		return true, result, p.readResultsLog(ctx)
 	case next.Inquire:
-		replan, result = p.inquire(ctx)
+		replan, result = p.readPodEventsOrRequeue(ctx)
 		return replan, result, nil
 	case next.FindPod:
 		return p.refreshPod(ctx)

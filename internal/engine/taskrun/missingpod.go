@@ -83,7 +83,7 @@ func (p *Pass) observeMissingPod(ctx context.Context) error {
 		} else {
 			a.ruledOut, a.ruledOutAt = submissionOf(p.Run, p.Run.Status), until
 		}
-		a.recall(p)
+		a.addRemembered(p)
 	})
 	return nil
 }
@@ -103,8 +103,8 @@ func (p *Pass) startIsUnknown() bool {
 	return !ended && !known && p.AttemptStarted()
 }
 
-// recall adds what the reconciler remembers about the attempt's submission to the observation.
-func (a *activeRun) recall(p *Pass) {
+// addRemembered adds what the reconciler remembers about the attempt's submission to the observation.
+func (a *activeRun) addRemembered(p *Pass) {
 	current := submissionOf(p.Run, p.Run.Status)
 	if p.Pod != nil && layout.RunUID(p.Pod) == p.Run.UID {
 		a.unused, a.ruledOut = submission{}, submission{}

@@ -15,8 +15,8 @@ import (
 // seconds. Without the limit, a burst of pods that are slow to start would occupy every worker, and no other run would advance.
 const maxEventReads = 2
 
-// inquire reads the pod's events, or requeues the run if too many other workers are reading events.
-func (p *Pass) inquire(ctx context.Context) (replan bool, result reconcile.Result) {
+// readPodEventsOrRequeue reads the pod's events, or requeues the run if too many other workers are reading events.
+func (p *Pass) readPodEventsOrRequeue(ctx context.Context) (replan bool, result reconcile.Result) {
 	select {
 	case p.r.eventReads <- struct{}{}:
 		defer func() { <-p.r.eventReads }()

@@ -165,7 +165,7 @@ func (m *runStore) syncObservation(key types.NamespacedName, p *Pass) {
 				}
 				p.Events, p.Kept = a.lastEventCheck, a.kept
 			}
-			a.recall(p)
+			a.addRemembered(p)
 		})
 	}
 }

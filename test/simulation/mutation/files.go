@@ -46,11 +46,11 @@ runStatus, saved = pushed, failed == nil`,
 			Old: `ok {
 		return p
 	}
-	if pl.restsOnTimer(reason) {`,
+	if pl.isCausedByTimer(reason) {`,
 			New: `ok && !mutated("stop-saves-nothing") {
 		return p
 	}
-	if pl.restsOnTimer(reason) && !mutated("stop-saves-nothing") {`,
+	if pl.isCausedByTimer(reason) && !mutated("stop-saves-nothing") {`,
 		},
 	}
 }

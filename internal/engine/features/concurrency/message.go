@@ -42,7 +42,7 @@ func (g *Groups) groupFullMessageLocked(group groupKey, q queue, m *member) stri
 	if m != head {
 		held += runmessage.HeldWhenQueued.Format()
 	}
-	if why := q.whySpared(m); m.Cancel && why != "" {
+	if why := q.whyNotCancelled(m); m.Cancel && why != "" {
 		held += "; " + why
 	}
 	return fmt.Sprintf("Waiting for a slot in concurrency group %q (limit %d), %s; its runs have the label %s=%s",

@@ -49,8 +49,8 @@ func ranks() []rank {
 // mayCancel is false if a run of rank r would not report a result for the other run's commit.
 func (r rank) mayCancel(other rank) bool { return r.creator >= other.creator && r.event >= other.event }
 
-// whySpared explains why a run of rank r does not cancel the other.
-func (r rank) whySpared(other rank) string {
+// whyNotCancelled explains why a run of rank r does not cancel the other.
+func (r rank) whyNotCancelled(other rank) string {
 	if r.creator < other.creator {
 		return fmt.Sprintf("this run does not cancel runs that %s created", other.creator)
 	}

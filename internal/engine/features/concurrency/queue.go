@@ -117,14 +117,14 @@ func (q queue) supersededMembers(r rank) (newest *member, older []*member) {
 	return newest, older[:max(0, len(older)-spareSlots)]
 }
 
-// whySpared explains why m does not cancel an older live member. It returns "" if m may cancel them all.
-func (q queue) whySpared(m *member) string {
+// whyNotCancelled explains why m does not cancel an older live member. It returns "" if m may cancel them all.
+func (q queue) whyNotCancelled(m *member) string {
 	hasOlder := func(matches func(*member) bool) bool {
 		return slices.ContainsFunc(q, func(other *member) bool { return other.isLive() && compareByAge(other, m) < 0 && matches(other) })
 	}
 	for _, r := range ranks() {
 		if !m.rank.mayCancel(r) && hasOlder(func(other *member) bool { return other.rank == r }) {
-			return m.rank.whySpared(r)
+			return m.rank.whyNotCancelled(r)
 		}
 	}
 	if hasOlder(m.mayBeOutdatedBy) {

@@ -44,7 +44,7 @@ func (pl *Planner) state() State {
 		return Broken
 	case StoppedAttemptOf(run) != nil:
 		return Stopping
-	case run.IsCancelled() && !pl.beatParentDeadline():
+	case run.IsCancelled() && !pl.completedBeforeParentDeadline():
 		return Cancelled
 	case HoldsFailedAttempt(run): // the attempt has already failed, so its timeout no longer applies
 		return AttemptFailed
@@ -59,8 +59,8 @@ func (pl *Planner) state() State {
 	}
 }
 
-// beatParentDeadline reports whether the run was cancelled at a deadline of its PipelineRun, although its steps had ended.
-func (pl *Planner) beatParentDeadline() bool {
+// completedBeforeParentDeadline reports whether the run was cancelled at a deadline of its PipelineRun, although its steps had ended.
+func (pl *Planner) completedBeforeParentDeadline() bool {
 	hasCurrentPod := !HoldsFailedAttempt(pl.Run) && pl.OwnsPod()
 	return !pl.isCancelledByUser() && hasCurrentPod && pl.completedInTime(pl.Pod)
 }

@@ -38,8 +38,8 @@ func (pl *Planner) StopAttempt(reason crds.TaskRunReason, message string) Plan {
 	if p, ok := pl.delayedEnd(out); ok {
 		return p
 	}
-	if pl.restsOnTimer(reason) {
-		if p, ok := pl.askNode(out); ok {
+	if pl.isCausedByTimer(reason) {
+		if p, ok := pl.confirmPodStatus(out); ok {
 			return p
 		}
 		if status.MayBeAhead(pl.Pod) {

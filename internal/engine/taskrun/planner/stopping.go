@@ -98,8 +98,8 @@ func (pl *Planner) awaitReport(runStatus crds.TaskRunStatus, stopped *StoppedAtt
 	return p
 }
 
-// askNode returns a plan unless the pod's status is known to be current. Call it before a timer ends an attempt.
-func (pl *Planner) askNode(out Outcome) (Plan, bool) {
+// confirmPodStatus returns a plan unless the pod's status is known to be current. Call it before a timer ends an attempt.
+func (pl *Planner) confirmPodStatus(out Outcome) (Plan, bool) {
 	switch {
 	case status.MayBeAhead(pl.Pod) && !pl.clusterGaveUp():
 		return pl.StopAndAwaitReport(out, StoppedAttempt{}), true
@@ -117,8 +117,8 @@ func (pl *Planner) clusterGaveUp() bool {
 	return pl.NodeProblem() != "" && pl.Pod.DeletionTimestamp != nil && !pl.mayRetry()
 }
 
-// restsOnTimer reports whether a timer has caused the failure, so that the pod's last report can overrule it.
-func (pl *Planner) restsOnTimer(reason crds.TaskRunReason) bool {
+// isCausedByTimer reports whether a timer has caused the failure, so that the pod's last report can overrule it.
+func (pl *Planner) isCausedByTimer(reason crds.TaskRunReason) bool {
 	if pl.Run.IsCancelled() {
 		return crds.CancelledByTimeout(pl.Run.Spec.StatusMessage)
 	}
@@ -149,11 +149,11 @@ func (pl *Planner) endStoppedAttempt() Plan {
 		return pl.ReportCompleted(pl.StatusForPod())
 	}
 	before, runStatus := status.BeforeStop(pl.Pod), pl.StatusForPod()
-	if pl.restsOnTimer(stopped.Reason) && pl.completedInTime(before) {
+	if pl.isCausedByTimer(stopped.Reason) && pl.completedInTime(before) {
 		pl.Pod = before
 		return pl.ReportCompleted(pl.StatusForPod())
 	}
-	if pl.restsOnTimer(stopped.Reason) && status.PodStarted(before) { // more steps may have finished than the status showed
+	if pl.isCausedByTimer(stopped.Reason) && status.PodStarted(before) { // more steps may have finished than the status showed
 		runStatus, _ = status.WithResults(runStatus, before, nil)
 		stopped.Results, stopped.Artifacts, runStatus.Sidecars = runStatus.Results, runStatus.Artifacts, pl.Run.Status.Sidecars
 	}
@@ -163,7 +163,7 @@ func (pl *Planner) endStoppedAttempt() Plan {
 
 // endWithoutReport waits as long as the report may come and can change anything. It then fails the attempt, and says what is unknown.
 func (pl *Planner) endWithoutReport(stopped *StoppedAttempt) Plan {
-	open := pl.restsOnTimer(stopped.Reason) || stopped.Signalled && !pl.isCancelledByUser()
+	open := pl.isCausedByTimer(stopped.Reason) || stopped.Signalled && !pl.isCancelledByUser()
 	needed := (stopped.NeedsReport || status.HasContainer(pl.Pod, layout.PushContainer)) && pl.NodeProblem() == ""
 	reportMayCome := pl.Clock.Now.Before(stopped.Until.Time) && !pl.clusterGaveUp()
 	if (open || needed) && reportMayCome {

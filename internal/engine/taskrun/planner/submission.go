@@ -83,22 +83,22 @@ func (pl *Planner) failLostPod() Plan {
 	return pl.CompleteAttempt(runStatus, status.Failed(crds.TaskRunReasonPodDeleted, message), nil)
 }
 
-// maxRefusedPods limits how often a run without retries gets a new pod after a node has refused one. The cause may be in the pod.
-const maxRefusedPods = 3
+// maxRejectedPods limits how often a run without retries gets a new pod after a node has rejected one. The cause may be in the pod.
+const maxRejectedPods = 3
 
-// reportOrReplace ends the attempt with the outcome of its completed pod. If the node refused the pod and no retry follows, it
+// reportOrReplace ends the attempt with the outcome of its completed pod. If the node rejected the pod and no retry follows, it
 // replaces the pod instead, because no step has run.
 func (pl *Planner) reportOrReplace(runStatus crds.TaskRunStatus) Plan {
 	p := pl.ReportCompleted(runStatus)
-	refused := strings.Fields(runStatus.Annotations[crds.StatusRefusedPods])
-	if !slices.Contains(refused, string(pl.Pod.UID)) {
-		refused = append(refused, string(pl.Pod.UID))
+	rejected := strings.Fields(runStatus.Annotations[crds.StatusRefusedPods])
+	if !slices.Contains(rejected, string(pl.Pod.UID)) {
+		rejected = append(rejected, string(pl.Pod.UID))
 	}
-	ranNoStep := status.RefusedByNode(pl.Pod) && !pl.AttemptStarted()
-	if !ranNoStep || pl.Retried || len(refused) > maxRefusedPods {
+	ranNoStep := status.RejectedByNode(pl.Pod) && !pl.AttemptStarted()
+	if !ranNoStep || pl.Retried || len(rejected) > maxRejectedPods {
 		return p
 	}
-	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusRefusedPods: strings.Join(refused, " ")})
+	runStatus.Annotations = collect.Merged(runStatus.Annotations, map[string]string{crds.StatusRefusedPods: strings.Join(rejected, " ")})
 	message := runmessage.AboutNode.Format(pl.Pod.Spec.NodeName, "refused the pod, so it is created again: "+pl.Pod.Status.Message)
 	p = pl.PatchStatus("the node has refused the pod", pl.WithCondition(runStatus, status.InProgress(crds.TaskRunReasonPending, message)))
 	p.Actions, p.Requeue = append(p.Actions, DeleteIfUnchanged(pl.Pod)), pl.Clock.retryDelay()

@@ -19,7 +19,7 @@ func CauseOf(reason crds.TaskRunReason, pod *corev1.Pod) controls.Cause {
 	case pod == nil:
 	case reason == crds.TaskRunReasonTimedOut: // the run may have timed out while it waited for a lost node
 		cause.Evicted = !IsComplete(pod) && WasDisrupted(pod)
-	case terminatedByKubelet(pod), RefusedByNode(pod):
+	case terminatedByKubelet(pod), RejectedByNode(pod):
 		cause.Evicted = true
 	case reason == crds.TaskRunReasonWorkspacePushFailed:
 		cause.Evicted = pod.DeletionTimestamp != nil || WasDisrupted(pod)

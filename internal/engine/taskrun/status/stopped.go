@@ -50,8 +50,8 @@ func NeverStarted(pod *corev1.Pod) bool {
 	return statusIsFinal && !PodStarted(pod)
 }
 
-// RefusedByNode reports whether the kubelet rejected the pod before it created a container, for example with OutOfcpu.
-func RefusedByNode(pod *corev1.Pod) bool {
+// RejectedByNode reports whether the kubelet rejected the pod before it created a container, for example with OutOfcpu.
+func RejectedByNode(pod *corev1.Pod) bool {
 	failedOnNode := pod.Spec.NodeName != "" && pod.Status.Phase == corev1.PodFailed
 	rejected := failedOnNode && pod.Status.Reason != "" && pod.Status.Reason != ReasonDeadlineExceeded
 	hasNoContainers := len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0
