@@ -16,7 +16,7 @@ func (tr *TaskRun) IsDone() bool {
 	return tr.IsSuccessful() || tr.IsFailed()
 }
 
-// IsSuccessful reports whether the condition Succeeded is True. It is false while the run is in progress.
+// IsSuccessful reports whether the Succeeded condition is True. A failure that the pipeline ignores does not count.
 func (tr *TaskRun) IsSuccessful() bool {
 	return tr.Succeeded().Status == corev1.ConditionTrue
 }
@@ -41,7 +41,7 @@ func (tr *TaskRun) HasStarted() bool {
 	return !tr.Status.StartTime.IsZero()
 }
 
-// IsRetriable reports whether the run has retries left.
+// IsRetriable reports whether spec.retries allows another attempt. It does not check whether the run has failed or was cancelled.
 func (tr *TaskRun) IsRetriable() bool {
 	return len(tr.Status.RetriesStatus) < tr.Spec.Retries
 }

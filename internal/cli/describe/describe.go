@@ -22,7 +22,7 @@ type Target struct{ Kind, Namespace, Name string }
 // DefaultLogLines is the usual value of Options.LogLines.
 const DefaultLogLines = 10
 
-// Options selects the output format.
+// Options selects the format of the output and how much it shows. The zero value gives text without colour.
 type Options struct {
 	Colour   bool
 	Width    int    // terminal columns; 0 means 100

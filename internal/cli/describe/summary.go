@@ -47,7 +47,7 @@ type Summary struct {
 	uploading  bool   // this process is uploading the run's files; only Live sets it
 }
 
-// A Result is a result of a PipelineRun or TaskRun.
+// A Result is a named value that the described run has reported in status.results.
 type Result struct {
 	Name string `json:"name"`
 	// Value is a string, or an array or object of strings.
@@ -154,7 +154,7 @@ type Step struct {
 	container string
 }
 
-// A Failure describes a failed task.
+// A Failure says which task, step and container failed, and holds the end of the log that explains it.
 type Failure struct {
 	Task      string   `json:"task"` // the path in the tree, such as deploy/test[os=linux]
 	Kind      string   `json:"kind"`

@@ -22,12 +22,12 @@ type API struct{ client rest.Interface }
 // NewAPI returns an API that sends its requests with a client for the core API group.
 func NewAPI(client rest.Interface) *API { return &API{client} }
 
-// TaskRun gets a TaskRun.
+// TaskRun implements [Cluster] with one request to the API server.
 func (a *API) TaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
 	return cluster.Read[crds.TaskRun](ctx, a.runs(crds.ResourceTaskRuns, key).Name(key.Name))
 }
 
-// PipelineRun gets a PipelineRun.
+// PipelineRun implements [Cluster] with one request to the API server.
 func (a *API) PipelineRun(ctx context.Context, key types.NamespacedName) (*crds.PipelineRun, error) {
 	return cluster.Read[crds.PipelineRun](ctx, a.runs(crds.ResourcePipelineRuns, key).Name(key.Name))
 }

@@ -37,7 +37,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// A Cluster provides runs and container logs.
+// A Cluster is the source of runs and container logs. [API] reads them from the API server.
 type Cluster interface {
 	// TaskRun and PipelineRun get a run, or return a NotFound error.
 	TaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error)

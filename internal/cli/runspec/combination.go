@@ -24,7 +24,7 @@ func pairsOf(values map[string]string) (pairs []string) {
 // A Selector is a value of --only, --skip or --task. It is a task's name, or the name of a combination, in which the user may leave out params.
 type Selector string
 
-// Task returns the name of the pipeline task.
+// Task returns the name of the pipeline task, without the matrix values in brackets.
 func (s Selector) Task() string {
 	task, _, _ := strings.Cut(string(s), "[")
 	return task

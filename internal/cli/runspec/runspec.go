@@ -24,7 +24,7 @@ type Run interface {
 	IsCancelled() bool
 }
 
-// Kind returns the kind of a run.
+// Kind returns the kind of a run from its Go type, so TypeMeta may be empty. Any unknown type counts as a PipelineRun.
 func Kind(run metav1.Object) string {
 	switch run.(type) {
 	case *crds.TaskRun:
@@ -53,7 +53,7 @@ func Bindings(run metav1.Object) []crds.WorkspaceBinding {
 	}
 }
 
-// Binding returns a run's binding of a workspace, or nil.
+// Binding returns the run's own binding of a workspace, not a copy, or nil if it has none.
 func Binding(run metav1.Object, workspace string) *crds.WorkspaceBinding {
 	bindings := Bindings(run)
 	if i := slices.IndexFunc(bindings, func(b crds.WorkspaceBinding) bool { return b.Name == workspace }); i >= 0 {

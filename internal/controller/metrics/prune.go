@@ -8,7 +8,7 @@ import (
 	"millrace/internal/controller/stagemetrics"
 )
 
-// Pruner returns the hooks of the pruner.
+// Pruner registers the prune_* metrics, and returns the hooks that update them. Call it once.
 func (r *Registry) Pruner() prune.Trace {
 	deleted := r.NewCounterVec("prune_deleted_runs_total", "Runs deleted by cleanup.", nil, "resource")
 	stagemetrics.InitSeriesAtZero(deleted, crds.ResourcePipelineRuns, crds.ResourceTaskRuns)

@@ -6,7 +6,7 @@ import (
 	"millrace/internal/controller/shard"
 )
 
-// Sharding returns the hooks of a sharded replica.
+// Sharding registers the sharding_* metrics, and returns the hooks that update them. Call it once.
 func (r *Registry) Sharding() shard.Trace {
 	gauge := func(name, help string) prometheus.Gauge {
 		return r.Factory.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})

@@ -39,7 +39,7 @@ type Plan struct {
 	Reused Children
 }
 
-// Repeats returns the steps whose action is Repeat.
+// Repeats returns the steps of the tasks that run again although all or part of them succeeded.
 func (p Plan) Repeats() []Step {
 	return collect.Filter(p.Steps, func(s Step) bool { return s.Action == Repeat })
 }

@@ -22,7 +22,7 @@ type Facts struct {
 	PodTemplate *crds.PodTemplate // the cluster's default
 }
 
-// A Verdict is the result of [Verify].
+// A Verdict says whether a rerun can safely reuse tasks, and what it then takes over from the source run; see [Verify].
 type Verdict struct {
 	// Obstacle says why every task must run again. If it is set, the other fields are empty.
 	Obstacle string

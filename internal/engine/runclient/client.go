@@ -48,12 +48,12 @@ func (c *APIClient) Tekton() rest.Interface { return c.tekton }
 // Core returns the REST client for the core group.
 func (c *APIClient) Core() rest.Interface { return c.core }
 
-// GetTaskRun reads a TaskRun.
+// GetTaskRun implements [Client], bypassing the cache.
 func (c *APIClient) GetTaskRun(ctx context.Context, key types.NamespacedName) (*crds.TaskRun, error) {
 	return call.Get[crds.TaskRun](ctx, c.tekton.Get().Namespace(key.Namespace).Resource(crds.ResourceTaskRuns).Name(key.Name), crds.KindTaskRun)
 }
 
-// GetTask reads a Task.
+// GetTask implements [Client], bypassing the cache.
 func (c *APIClient) GetTask(ctx context.Context, key types.NamespacedName) (*crds.Task, error) {
 	return call.Get[crds.Task](ctx, c.tekton.Get().Namespace(key.Namespace).Resource(crds.ResourceTasks).Name(key.Name), crds.KindTask)
 }
@@ -64,18 +64,18 @@ func (c *APIClient) GetStepAction(ctx context.Context, key types.NamespacedName)
 		"namespaces", key.Namespace, crds.ResourceStepActions, key.Name), crds.KindStepAction)
 }
 
-// GetRequest reads a ResolutionRequest.
+// GetRequest reads a ResolutionRequest, bypassing the cache.
 func (c *APIClient) GetRequest(ctx context.Context, key types.NamespacedName) (*crds.ResolutionRequest, error) {
 	return call.Get[crds.ResolutionRequest](ctx, c.tekton.Get().AbsPath(resolution.RequestPath(key.Namespace, key.Name)), crds.KindResolutionRequest)
 }
 
-// CreateRequest creates a ResolutionRequest.
+// CreateRequest creates a ResolutionRequest. If one of that name exists, the error is AlreadyExists.
 func (c *APIClient) CreateRequest(ctx context.Context, request *crds.ResolutionRequest) error {
 	_, err := Create(ctx, c.tekton.Post().AbsPath(resolution.RequestPath(request.Namespace, "")), request)
 	return err
 }
 
-// CreateClaim creates a PersistentVolumeClaim.
+// CreateClaim creates a PVC. If one of that name exists, the error is AlreadyExists.
 func (c *APIClient) CreateClaim(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	return c.core.Post().MaxRetries(0).Namespace(claim.Namespace).Resource("persistentvolumeclaims").Body(claim).Do(ctx).Error()
 }

@@ -33,7 +33,7 @@ func (f *InFlight) Begin(key types.NamespacedName) {
 	f.invalidated[key] = nil
 }
 
-// End records the end of a reconcile.
+// End frees the record that Begin created. Call it however the reconcile ends.
 func (f *InFlight) End(key types.NamespacedName) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -130,7 +130,7 @@ func (s *Runs[T, R]) ActionFailed(key types.NamespacedName, run R, verb string, 
 	return s.WriteFailed(key, run.GetUID(), verb, err)
 }
 
-// Event emits a Kubernetes event about a run.
+// Event emits a Kubernetes event about a run, with the run's secrets hidden. It does nothing without a Recorder.
 func (s *Runs[T, R]) Event(run R, eventType, reason, message string) {
 	if s.Recorder != nil {
 		s.Recorder.Event(&corev1.ObjectReference{

@@ -90,31 +90,31 @@ func (c *APIClient) patchTaskRun(ctx context.Context, key types.NamespacedName, 
 		SubResource(subresource...), patch)
 }
 
-// GetPod reads a pod.
+// GetPod implements [Client], bypassing the cache. The pod is not nil even after an error.
 func (c *APIClient) GetPod(ctx context.Context, key types.NamespacedName) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	return pod, c.podRequest(c.Core().Get(), key).Do(ctx).Into(pod)
 }
 
-// GetServiceAccount reads a ServiceAccount.
+// GetServiceAccount implements [Client]. The result is not nil even after an error.
 func (c *APIClient) GetServiceAccount(ctx context.Context, key types.NamespacedName) (*corev1.ServiceAccount, error) {
 	account := &corev1.ServiceAccount{}
 	return account, c.Core().Get().MaxRetries(0).Namespace(key.Namespace).Resource("serviceaccounts").Name(key.Name).Do(ctx).Into(account)
 }
 
-// GetSecret reads a Secret.
+// GetSecret implements [Client]. The result is not nil even after an error.
 func (c *APIClient) GetSecret(ctx context.Context, key types.NamespacedName) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	return secret, c.Core().Get().MaxRetries(0).Namespace(key.Namespace).Resource("secrets").Name(key.Name).Do(ctx).Into(secret)
 }
 
-// ReadLog reads a container's log.
+// ReadLog returns the first limit bytes of a container's log.
 func (c *APIClient) ReadLog(ctx context.Context, pod types.NamespacedName, container string, limit int64) ([]byte, error) {
 	return call.Body(c.podRequest(c.Core().Get(), pod).SubResource("log").Param("container", container).
 		Param("limitBytes", strconv.FormatInt(limit, 10)).Do(ctx))
 }
 
-// Warning returns the latest warning event for an object.
+// Warning returns the latest warning event for an object, in the form of [kubetext.Warning]. The request is slow in a namespace with many events.
 func (c *APIClient) Warning(ctx context.Context, namespace string, uid types.UID) (string, error) {
 	events := &corev1.EventList{}
 	err := c.Core().Get().MaxRetries(0).Namespace(namespace).Resource("events").
@@ -148,7 +148,7 @@ func (c *APIClient) CreatePod(ctx context.Context, pod *corev1.Pod) (*corev1.Pod
 	return created, err
 }
 
-// TryPod creates a pod as a dry run.
+// TryPod sends a pod through admission as a dry run, so nothing is stored.
 func (c *APIClient) TryPod(ctx context.Context, pod *corev1.Pod) error {
 	return c.Core().Post().MaxRetries(0).Namespace(pod.Namespace).Resource("pods").Param("dryRun", metav1.DryRunAll).Body(pod).Do(ctx).Error()
 }
@@ -219,7 +219,7 @@ func (c *APIClient) podRequest(request *rest.Request, key types.NamespacedName) 
 	return request.MaxRetries(0).Namespace(key.Namespace).Resource("pods").Name(key.Name)
 }
 
-// PatchPod patches a pod.
+// PatchPod applies a JSON merge patch. Unlike StopPod and MarkPodReady, it returns NotFound for a missing pod.
 func (c *APIClient) PatchPod(ctx context.Context, key types.NamespacedName, patch []byte) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	return pod, c.podRequest(c.Core().Patch(types.MergePatchType), key).Body(patch).Do(ctx).Into(pod)

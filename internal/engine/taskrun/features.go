@@ -58,7 +58,7 @@ func (r *Reconciler) DryRun(run *crds.TaskRun) *Pass {
 	return p
 }
 
-// BeforePodStarts calls that hook of each feature.
+// BeforePodStarts calls that hook of each feature, in order. It stops at the first that fails or needs a new plan.
 func (p *Pass) BeforePodStarts(ctx context.Context, pod *corev1.Pod) (replan bool, err error) {
 	for _, f := range p.r.features {
 		if f.BeforePodStarts != nil {

@@ -19,7 +19,7 @@ import (
 	"millrace/reconcile"
 )
 
-// Reconciler executes TaskRuns.
+// Reconciler executes TaskRuns. Each reconcile observes one run, asks package planner what to do, and does it.
 type Reconciler struct {
 	config   Config
 	parts    Parts
@@ -115,7 +115,7 @@ func (r *Reconciler) newPass(key types.NamespacedName) *Pass {
 	return p
 }
 
-// Plan calls the planner.
+// Plan returns the next step for what has been observed so far. It makes no API calls.
 func (p *Pass) Plan(now time.Time) planner.Plan {
 	config := p.Config.plannerConfig(p.Workspaces)
 	config.Features, config.Pod.Features = p.r.planHooks, p.r.podHooks

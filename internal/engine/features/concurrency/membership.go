@@ -50,7 +50,7 @@ func membershipOf(run metav1.Object) (t membership, ok bool) {
 	return t, isValid && isOwn
 }
 
-// Joined reports whether a run is a member of a group.
+// Joined reports whether a run has its own, valid queue ticket. The ticket that a copy of a run inherits does not count.
 func Joined(run metav1.Object) bool {
 	_, ok := membershipOf(run)
 	return ok

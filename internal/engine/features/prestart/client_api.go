@@ -18,7 +18,7 @@ type Client interface {
 	ReadInputs(ctx context.Context, admitted *corev1.Pod) (Inputs, error)
 }
 
-// APIClient implements Client.
+// APIClient implements Client with REST calls. It never retries, because a retry would block a worker.
 type APIClient struct{ Core rest.Interface }
 
 // CreatePod implements Client.

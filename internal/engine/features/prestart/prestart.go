@@ -6,7 +6,7 @@ import (
 	"millrace/internal/engine/taskrun/planner"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns returns the hook with which a TaskRun adopts or replaces its waiting pod.
 func TaskRuns() taskrun.Feature { return taskrun.Feature{Plan: planner.Feature{Revise: revise}} }
 
 // PipelineRuns attaches the feature to the PipelineRun reconciler. manager may be nil.

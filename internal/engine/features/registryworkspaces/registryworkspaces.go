@@ -25,7 +25,7 @@ import (
 	"millrace/internal/engine/taskrun/transfer"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns returns the hooks that add the pull and push containers to a pod, and record which files each attempt saved or lost.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
 		Plan: taskplanner.Feature{

@@ -20,7 +20,7 @@ func Newf(reason crds.TaskRunReason, format string, args ...any) *Error {
 	return &Error{Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
-// Invalid returns a validation failure.
+// Invalid returns the failure for a mistake in the run or its Task. The condition marks its message as a user error.
 func Invalid(format string, args ...any) *Error {
 	return Newf(crds.TaskRunReasonFailedValidation, format, args...)
 }

@@ -25,16 +25,16 @@ type PatchStatus struct{ Status crds.TaskRunStatus }
 // CreatePod creates the attempt's pod, and marks it ready if it has no sidecar to wait for.
 type CreatePod struct{ Pod *corev1.Pod }
 
-// TryPod creates the attempt's pod as a dry run.
+// TryPod creates the attempt's pod as a dry run, to learn whether admission still rejects it.
 type TryPod struct{ Pod *corev1.Pod }
 
 // CreateClaim creates the PVC of a workspace.
 type CreateClaim struct{ Claim *corev1.PersistentVolumeClaim }
 
-// FindClaim checks that one of the run's PVCs still exists.
+// FindClaim checks that one of the run's PVCs still exists, because a pod whose PVC was deleted would stay pending.
 type FindClaim struct{ Name string }
 
-// CreateRequest creates a ResolutionRequest.
+// CreateRequest creates the ResolutionRequest that asks a resolver for a Task or StepAction.
 type CreateRequest struct{ Request *crds.ResolutionRequest }
 
 // DeletePod deletes a pod. UID and the optional resource Version are preconditions.

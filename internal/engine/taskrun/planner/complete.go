@@ -36,7 +36,7 @@ func (pl *Planner) FailWithoutRetry(failed *failure.Error) Plan {
 	return pl.CompleteRun(pl.Run.Status, status.Failed(failed.Reason, failed.Message))
 }
 
-// CompleteRun writes the run's final status.
+// CompleteRun plans to write the run's final status, without a retry. If the run may have an uncached pod, it plans to look for that pod first.
 func (pl *Planner) CompleteRun(runStatus crds.TaskRunStatus, condition crds.Condition) Plan {
 	if pl.MayHaveUncachedPod() {
 		return confirmPodAbsent(condition)

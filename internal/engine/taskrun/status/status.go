@@ -61,7 +61,7 @@ func WithContainers(status crds.TaskRunStatus, pod *corev1.Pod) crds.TaskRunStat
 	return status
 }
 
-// Failed returns the condition of a failed run.
+// Failed returns the final condition of a failed run. It truncates a long message, and marks that of a validation failure as a user error.
 func Failed(reason crds.TaskRunReason, message string) crds.Condition {
 	if reason == crds.TaskRunReasonFailedValidation || reason == crds.TaskRunReasonInvalidParamValue {
 		message = describe.UserError(message)
@@ -77,7 +77,7 @@ func InProgress(reason crds.TaskRunReason, message string) crds.Condition {
 // maxConditionMessageBytes limits a condition's message, which may quote large user input.
 const maxConditionMessageBytes = 4 << 10
 
-// TruncateMessage shortens a message to fit a condition.
+// TruncateMessage limits the size of a message, keeps it valid UTF-8, and says at its end if text was removed.
 func TruncateMessage(message string) string {
 	if len(message) <= maxConditionMessageBytes {
 		return message

@@ -41,7 +41,7 @@ func find[T any](list []T, matches func(T) bool) (item T, ok bool) {
 	return item, false
 }
 
-// CountSteps returns the number of step containers.
+// CountSteps counts the steps in the pod's spec, so it includes those that have no status yet.
 func CountSteps(pod *corev1.Pod) int {
 	n := 0
 	for _, container := range pod.Spec.Containers {

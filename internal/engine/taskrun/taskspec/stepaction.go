@@ -18,7 +18,7 @@ import (
 	"millrace/internal/formats/layout"
 )
 
-// An ActionLookup is the result of looking up a StepAction.
+// An ActionLookup holds a StepAction, or the outcome that says why it is not available.
 type ActionLookup struct {
 	Action *crds.StepAction
 	resolution.Outcome
