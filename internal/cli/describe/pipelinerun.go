@@ -102,7 +102,7 @@ func (b *builder) childrenByTask(pr *crds.PipelineRun) map[string][]child {
 	}
 	for k, object := range owned {
 		task := object.GetLabels()[crds.LabelPipelineTask]
-		byTask[task] = append(byTask[task], child{ChildStatusReference: crds.ChildStatusReference{Kind: k.kind, Name: k.name}, object: object})
+		byTask[task] = append(byTask[task], child{Kind: k.kind, Name: k.name, object: object})
 	}
 	return byTask
 }

@@ -112,7 +112,7 @@ func childNodes(t *Task) []node {
 		nodes = append(nodes, node{row: r})
 	}
 	if len(finally) > 0 {
-		nodes = append(nodes, node{row: row{name: "finally"}, children: finally})
+		nodes = append(nodes, node{name: "finally", children: finally})
 	}
 	return nodes
 }

@@ -104,7 +104,6 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 		if progressed {
 			retry, pollDelay, complete = p.newRetrier(), 0, false
 		}
-		kubeletLostLog := apierrors.IsBadRequest(err) && (position.hasOutput() || errors.Is(err, errLogRemoved))
 		switch {
 		case ctx.Err() != nil:
 			return run, context.Cause(ctx)
@@ -120,7 +119,7 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			return run, nil
 		case apierrors.IsNotFound(err) && finalRead && pod.Name != "":
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, fmt.Errorf("pod %s %w", pod.Name, errPodGone))
-		case kubeletLostLog && finalRead:
+		case finalRead && kubeletLostLog(err, &position):
 			return run, c.printKeptLog(key, attemptStatus(run, attempt), &position, write, err)
 		case (apierrors.IsNotFound(err) || apierrors.IsBadRequest(err)) && finalRead: // the container has not started
 			return run, nil
@@ -135,6 +134,11 @@ func (p *logPrinter) printContainer(ctx context.Context, key types.NamespacedNam
 			return run, err
 		}
 	}
+}
+
+// kubeletLostLog reports whether err is about a log that once existed. The kubelet gives the same status for a container that has not started.
+func kubeletLostLog(err error, position *logPosition) bool {
+	return apierrors.IsBadRequest(err) && (position.hasOutput() || errors.Is(err, errLogRemoved))
 }
 
 // withoutConsequences applies Config.OmitFailures to the entrypoint's line about a step that did not start because the task had already failed.

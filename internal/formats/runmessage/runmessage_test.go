@@ -51,7 +51,8 @@ func TestOtherMessagesHaveNoKind(t *testing.T) {
 	}
 }
 
-// The sentences below were stored by the release at commit c94d26b0, or by Tekton. Add to them, but never edit one: clusters still hold such runs.
+// The sentences below were stored by the release at commit c94d26b0, or by Tekton. Some lack the advice at their end.
+// Add to them, but never edit one: clusters still hold such runs.
 func TestSentencesOfEarlierReleasesAreStillRead(t *testing.T) {
 	check := func(stored string, got, want any) {
 		t.Helper()

@@ -59,7 +59,7 @@ type Metrics func(resource string, queued func() int) (waited func(time.Duration
 // the Succeeded condition's status and reason. Call Watch before any other method.
 func (g *Groups) Watch(cache *indexer.Indexer, api rest.Interface, enqueue func(types.NamespacedName), metrics Metrics) func(indexer.Change) {
 	s := &runKind{
-		cacheAndClient: cacheAndClient{cache: cache, api: api}, enqueueRun: enqueue,
+		cache: cache, api: api, enqueueRun: enqueue,
 		statusField: wire.NewFacet("status.conditions[type=Succeeded].status"), reasonField: wire.NewFacet("status.conditions[type=Succeeded].reason"),
 	}
 	s.byGroup = indexer.AddIndex(cache, "concurrency", s.addGroupIndexKeys)
