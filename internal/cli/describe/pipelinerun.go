@@ -221,7 +221,7 @@ func (p *pipeline) childTask(node *graph.Node, c child, ready time.Time) *Task {
 	default:
 		t = &Task{Kind: c.Kind, RunName: c.Name, State: Deleted, Detail: c.Kind + " " + c.Name + " has been deleted"}
 	}
-	isIgnorable := !runmessage.ParentTimedOut.In(t.Message) && !crds.IsWorkspaceFailure(t.Reason)
+	isIgnorable := !runmessage.SaysParentTimedOut(t.Message) && !crds.IsWorkspaceFailure(t.Reason)
 	if t.State == Failed && node.OnError == crds.PipelineTaskContinue && isIgnorable {
 		t.State = Ignored // only some failures get the reason FailureIgnored
 	}

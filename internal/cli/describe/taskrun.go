@@ -32,7 +32,7 @@ func newRunTask(kind string, c crds.Condition) *Task {
 	case c.Status != corev1.ConditionFalse:
 	case c.Reason == string(crds.TaskRunReasonFailureIgnored):
 		t.State = Ignored
-	case strings.HasSuffix(c.Reason, "Cancelled") && !runmessage.ParentTimedOut.In(c.Message):
+	case strings.HasSuffix(c.Reason, "Cancelled") && !runmessage.SaysParentTimedOut(c.Message):
 		t.State = Cancelled
 	default:
 		t.State = Failed

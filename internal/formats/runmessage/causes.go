@@ -49,6 +49,12 @@ func WhyCancelled(statusMessage string) string {
 	return statusMessage
 }
 
+// SaysParentTimedOut reports whether a TaskRun's condition quotes [ParentTimedOut]. It ignores the full stop, because the
+// sentence goes on if the timeout interrupted a transfer of workspace files.
+func SaysParentTimedOut(message string) bool {
+	return Kind(strings.TrimSuffix(string(ParentTimedOut), ".")).In(message)
+}
+
 // IsFromController reports whether the controller, and not a user, wrote the spec.statusMessage of a TaskRun or CustomRun.
 func IsFromController(statusMessage string) bool {
 	kind, rest, _ := strings.Cut(statusMessage, " ")

@@ -142,3 +142,14 @@ func TestSentencesOfEarlierReleasesAreStillRead(t *testing.T) {
 		check(stored, ok, want != TaskCounts{})
 	}
 }
+
+func TestParentTimeoutIsRecognizedAfterAnInterruptedTransfer(t *testing.T) {
+	const start = `TaskRun "a" was cancelled. TaskRun cancelled as the PipelineRun it belongs to has `
+	for end, want := range map[string]bool{
+		"timed out.": true, `timed out; "workspace-pull" had not moved the workspace files yet`: true, "been cancelled.": false,
+	} {
+		if got := SaysParentTimedOut(start + end); got != want {
+			t.Errorf("%s: got %t, want %t", end, got, want)
+		}
+	}
+}
