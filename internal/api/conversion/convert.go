@@ -16,9 +16,20 @@ const (
 // maxAnnotationsBytes is the API server's limit on the total bytes of an object's annotations.
 const maxAnnotationsBytes = 256 << 10
 
+// A FieldError names the field that keeps an object from being converted.
+type FieldError struct {
+	Field  string // a path such as metadata.annotations
+	Detail string // for display only
+}
+
+func (e *FieldError) Error() string { return e.Field + ": " + e.Detail }
+
+func fieldErrorf(path, format string, args ...any) error {
+	return &FieldError{Field: path, Detail: fmt.Sprintf(format, args...)}
+}
+
 // Convert returns a copy of object in the version V1Beta1 or V1. The object is a JSON tree as
-// decoded by k8s.io/apimachinery/pkg/util/json. Empty annotations are dropped. An error starts with
-// the name of the invalid field.
+// decoded by k8s.io/apimachinery/pkg/util/json. Empty annotations are dropped. Every error is a *[FieldError].
 func Convert(object map[string]any, to string) (map[string]any, error) {
 	from, err := validateInput(object, to)
 	if err != nil {
@@ -32,7 +43,7 @@ func Convert(object map[string]any, to string) (map[string]any, error) {
 		return nil, err
 	}
 	if size := annotationsSize(converted); size > maxAnnotationsBytes {
-		return nil, fmt.Errorf("metadata.annotations: %d bytes after saving in an annotation the fields that %s does not support, "+
+		return nil, fieldErrorf("metadata.annotations", "%d bytes after saving in an annotation the fields that %s does not support, "+
 			"over the limit of %d: remove deprecated fields or annotations", size, to, maxAnnotationsBytes)
 	}
 	return converted, nil
@@ -75,16 +86,16 @@ func (conv converter) targetVersion() string {
 // validateInput checks Convert's arguments and returns the object's version.
 func validateInput(object map[string]any, to string) (from string, err error) {
 	if to != V1Beta1 && to != V1 {
-		return "", fmt.Errorf("apiVersion: no conversion to %q, only to %s and %s", to, V1Beta1, V1)
+		return "", fieldErrorf("apiVersion", "no conversion to %q, only to %s and %s", to, V1Beta1, V1)
 	}
 	from, _ = object["apiVersion"].(string)
 	if from != V1Beta1 && from != V1 {
-		return "", fmt.Errorf("apiVersion: no conversion from %q, only from %s and %s", object["apiVersion"], V1Beta1, V1)
+		return "", fieldErrorf("apiVersion", "no conversion from %q, only from %s and %s", object["apiVersion"], V1Beta1, V1)
 	}
 	switch object["kind"] {
 	case crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun:
 	default:
-		return "", fmt.Errorf("kind: %q has no other version; want Task, TaskRun, Pipeline or PipelineRun", object["kind"])
+		return "", fieldErrorf("kind", "%q has no other version; want Task, TaskRun, Pipeline or PipelineRun", object["kind"])
 	}
 	return from, validateTopLevelFields(object)
 }
@@ -92,15 +103,15 @@ func validateInput(object map[string]any, to string) (from string, err error) {
 func validateTopLevelFields(object map[string]any) error {
 	for _, field := range []string{"spec", "status"} {
 		if !isObjectOrNil(object[field]) {
-			return fmt.Errorf("%s: want an object, have %T", field, object[field])
+			return fieldErrorf(field, "want an object, have %T", object[field])
 		}
 	}
 	metadata, ok := object["metadata"].(map[string]any)
 	if !ok {
-		return fmt.Errorf("metadata: want an object, have %T", object["metadata"])
+		return fieldErrorf("metadata", "want an object, have %T", object["metadata"])
 	}
 	if !isStringMapOrNil(metadata["annotations"]) {
-		return fmt.Errorf("metadata.annotations: want an object whose values are strings")
+		return fieldErrorf("metadata.annotations", "want an object whose values are strings")
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package conversion
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -259,7 +258,7 @@ func (conv converter) preserveLostFields(converted, original map[string]any) err
 	kind, _ := original["kind"].(string)
 	text, err := json.Marshal(preservedFields{kind, diffs})
 	if err != nil {
-		return fmt.Errorf("metadata.annotations[%s]: %w", conv.outputPreservedAnnotation(), err)
+		return fieldErrorf("metadata.annotations["+conv.outputPreservedAnnotation()+"]", "%v", err)
 	}
 	setAnnotation(converted, conv.outputPreservedAnnotation(), string(text))
 	return nil

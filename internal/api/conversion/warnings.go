@@ -12,11 +12,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // WithoutEffect warns about v1beta1 spec fields that have no effect in v1. raw is the JSON of a
 // converted v1 object, whose annotations preserve those fields.
-func WithoutEffect(raw []byte) (warnings []string) {
+func WithoutEffect(raw []byte) (warnings finding.List) {
 	var object map[string]any
 	if !bytes.Contains(raw, []byte("tekton.dev/v1beta1")) || json.Unmarshal(raw, &object) != nil {
 		return nil // most objects have no such annotation
@@ -35,7 +36,7 @@ func WithoutEffect(raw []byte) (warnings []string) {
 }
 
 // warningsAbout warns about the fields without effect in one object below spec.
-func warningsAbout(c fieldDiff) (warnings []string) {
+func warningsAbout(c fieldDiff) (warnings finding.List) {
 	if c.Original["name"] == "" { // Go clients write an empty name in each stepTemplate
 		delete(c.Original, "name")
 	}
@@ -43,7 +44,7 @@ func warningsAbout(c fieldDiff) (warnings []string) {
 		delete(c.Original, "timeout")
 	}
 	if overridesParams(c) {
-		return []string{overriddenWarning(formatPath(c.Path), "params")}
+		return finding.List{overriddenWarning(formatPath(c.Path), "params")}
 	}
 	// Warn only about dropped fields. A field that was converted to a v1 field still has an
 	// effect.
@@ -77,21 +78,23 @@ func overridesParams(c fieldDiff) bool {
 // Removed returns errors for the preserved v1beta1 fields that are unsafe to ignore, because a task
 // would run without its conditions or with another ServiceAccount. It also rejects a run whose
 // timeout overwrites a value in timeouts.
-func Removed(raw []byte) field.ErrorList {
+func Removed(raw []byte) finding.List {
 	var object map[string]any
 	if !bytes.Contains(raw, []byte(AnnotationKept)) || json.Unmarshal(raw, &object) != nil {
 		return nil
 	}
-	var errs field.ErrorList
+	var errs finding.List
 	for _, c := range takePreservedFields(object, AnnotationKept) {
 		for _, f := range []struct{ name, successor string }{{"conditions", "when"}, {"serviceAccountNames", "taskRunSpecs"}} {
 			if list, _ := c.Original[f.name].([]any); len(list) > 0 && len(c.Path) > 0 && c.Path[0] == "spec" {
-				errs = append(errs, field.Forbidden(field.NewPath(formatPath(c.Path), f.name),
-					fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor)))
+				err := field.Forbidden(field.NewPath(formatPath(c.Path), f.name),
+					fmt.Sprintf("unknown field %q: it was removed from v1beta1; use %s instead", f.name, f.successor))
+				errs = append(errs, finding.Rejection(finding.Facts{Reason: finding.UnknownField}, err))
 			}
 		}
 		if object["kind"] == crds.KindPipelineRun && formatPath(c.Path) == "spec.timeouts" && losesTimeout(c) {
-			errs = append(errs, field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline"))
+			err := field.Forbidden(field.NewPath("spec", "timeout"), "must not be set together with timeouts: move it to timeouts.pipeline")
+			errs = append(errs, finding.Rejection(finding.Facts{}, err))
 		}
 	}
 	return errs
@@ -110,15 +113,15 @@ func losesTimeout(c fieldDiff) bool {
 	return false
 }
 
-func overriddenWarning(path, name string) string {
-	return fmt.Sprintf("%s.%s: this v1 field is empty, or its v1beta1 form overrides it: remove it", path, name)
+func overriddenWarning(path, name string) finding.Finding {
+	return finding.Finding{Field: path + "." + name, Detail: "this v1 field is empty, or its v1beta1 form overrides it: remove it"}
 }
 
-func noEffectWarning(path string, fields ...string) string {
+func noEffectWarning(path string, fields ...string) finding.Finding {
 	if len(fields) == 1 {
-		return fmt.Sprintf("%s.%s: this field does not exist in v1 and has no effect: remove it", path, fields[0])
+		return finding.Finding{Reason: finding.Deprecated, Field: path + "." + fields[0], Detail: "this field does not exist in v1 and has no effect: remove it"}
 	}
-	return fmt.Sprintf("%s: the fields %s do not exist in v1 and have no effect: remove them", path, strings.Join(fields, ", "))
+	return finding.Finding{Field: path, Detail: fmt.Sprintf("the fields %s do not exist in v1 and have no effect: remove them", strings.Join(fields, ", "))}
 }
 
 // formatPath formats a path for users, such as spec.steps[compile].

@@ -41,7 +41,7 @@ func TestWarningsNameFieldsThatExistOnlyInV1beta1(t *testing.T) {
 			object["apiVersion"], object["metadata"] = V1Beta1, map[string]any{"name": "x"}
 			raw, err := json.Marshal(convert(t, object, V1))
 			must(t, err)
-			if got := WithoutEffect(raw); !slices.Equal(got, c.want) {
+			if got := WithoutEffect(raw).Strings(); !slices.Equal(got, c.want) {
 				t.Errorf("got  %q\nwant %q", got, c.want)
 			}
 		})

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/internal/api/fields/finding"
 )
 
 // canonicalName returns the declared spelling of a field name, or "" if the field is unknown.
@@ -32,8 +34,8 @@ func (c *fieldChecker) correctCase(members map[string]any, s structInfo, fldPath
 		}
 		if earlier, duplicate := corrected[canonical]; duplicate && !reflect.DeepEqual(earlier, members[name]) {
 			text := fmt.Sprintf("%q overrides %q, because both set this field: keep only %q", name, spelling[canonical], canonical)
-			if c.warn(fldPath.Child(canonical), text); c.isStoredObject {
-				c.addError(&c.Rejected, field.Forbidden(fldPath.Child(canonical), text))
+			if c.warn(finding.Other, fldPath.Child(canonical), text); c.isStoredObject {
+				c.reject(finding.Other, field.Forbidden(fldPath.Child(canonical), text))
 			}
 		}
 		corrected[canonical], spelling[canonical] = mergeJSON(corrected[canonical], members[name]), name

@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/internal/api/fields/finding"
 )
 
 // defaultReportLimit is the default of Options.Limit.
@@ -46,17 +48,17 @@ type Report struct {
 	// Removed holds the path of each removed v1beta1 field that is unsafe to ignore.
 	Removed map[string]bool
 	// Rejected has the unknown and removed fields that make the object invalid.
-	Rejected field.ErrorList
-	// Warnings have the form "FIELD: TEXT".
-	Warnings []string
-	// Nonportable lists the fields that Millrace accepts but Tekton rejects or drops. Each entry has the form "FIELD: TEXT".
-	Nonportable []string
+	Rejected finding.List
+	// Warnings lists the fields that are dropped, overridden, or kept although they are unknown.
+	Warnings finding.List
+	// Nonportable lists the fields that Millrace accepts but Tekton rejects or drops.
+	Nonportable finding.List
 	// Malformed lists invalid durations and quantities, and numbers or booleans in string fields. Schema validation
 	// also rejects these, but with unclear messages.
-	Malformed field.ErrorList
+	Malformed finding.List
 	// Mistyped and Missing list wrong types and missing required fields. The API server reports
 	// these itself, so only offline callers need them.
-	Mistyped, Missing field.ErrorList
+	Mistyped, Missing finding.List
 }
 
 // Check compares an object, as k8s.io/apimachinery/pkg/util/json decodes it, with its v1
@@ -158,9 +160,6 @@ func (c *fieldChecker) checkStruct(members map[string]any, t reflect.Type, fldPa
 	}
 }
 
-// ParamWithoutValue is the error for a run's param whose value is absent or null.
-const ParamWithoutValue = `the param has no value: add one, write value: "" for an empty string, or remove the param to use its default`
-
 // requireParamValues rejects what Tekton's schema rejects in a run's params. Elsewhere, a missing value is "".
 func (c *fieldChecker) requireParamValues(members map[string]any, t reflect.Type, fldPath *field.Path) {
 	if !c.New || t.Name() != "TaskRunSpec" && t.Name() != "PipelineRunSpec" {
@@ -169,7 +168,8 @@ func (c *fieldChecker) requireParamValues(members map[string]any, t reflect.Type
 	items, _ := members["params"].([]any)
 	for i, item := range items {
 		if param, ok := item.(map[string]any); ok && param["value"] == nil {
-			c.addError(&c.Rejected, field.Required(fldPath.Child("params").Index(i).Child("value"), ParamWithoutValue))
+			c.reject(finding.ParamWithoutValue, field.Required(fldPath.Child("params").Index(i).Child("value"),
+				`the param has no value: add one, write value: "" for an empty string, or remove the param to use its default`))
 		}
 	}
 }
@@ -250,20 +250,24 @@ func (c *fieldChecker) addMalformed(fldPath *field.Path, value any, detail strin
 	c.addError(&c.Malformed, field.Invalid(fldPath, value, detail))
 }
 
-func (c *fieldChecker) warn(fldPath *field.Path, text string) {
-	if len(c.Warnings) < cmp.Or(c.Limit, defaultReportLimit) {
-		c.Warnings = append(c.Warnings, fldPath.String()+": "+text)
-	}
+func (c *fieldChecker) warn(reason finding.Reason, fldPath *field.Path, detail string) {
+	c.add(&c.Warnings, finding.Finding{Reason: reason, Field: fldPath.String(), Detail: detail})
 }
 
-func (c *fieldChecker) addNonportable(fldPath *field.Path, text string) {
-	if len(c.Nonportable) < cmp.Or(c.Limit, defaultReportLimit) {
-		c.Nonportable = append(c.Nonportable, fldPath.String()+": "+text)
-	}
+func (c *fieldChecker) addNonportable(fldPath *field.Path, detail string) {
+	c.add(&c.Nonportable, finding.Finding{Reason: finding.Nonportable, Field: fldPath.String(), Detail: detail})
 }
 
-func (c *fieldChecker) addError(list *field.ErrorList, err *field.Error) {
+func (c *fieldChecker) reject(reason finding.Reason, err *field.Error) {
+	c.add(&c.Rejected, finding.Rejection(finding.Facts{Reason: reason}, err))
+}
+
+func (c *fieldChecker) addError(list *finding.List, err *field.Error) {
+	c.add(list, finding.Rejection(finding.Facts{}, err))
+}
+
+func (c *fieldChecker) add(list *finding.List, f finding.Finding) {
 	if len(*list) < cmp.Or(c.Limit, defaultReportLimit) {
-		*list = append(*list, err)
+		*list = append(*list, f)
 	}
 }

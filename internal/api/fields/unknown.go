@@ -8,11 +8,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/base/editdistance"
 )
-
-// RejectedByKubectl is in the warning about an unknown field that strict validation would reject.
-const RejectedByKubectl = " is dropped, and kubectl rejects it"
 
 // maxUnknownFields limits Report.Unknown, which bounds the time spent on suggestions.
 const maxUnknownFields = 1000
@@ -29,7 +27,7 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 		return // tkn signed the object with this field, so removing it would break the signature
 	}
 	if len(c.Unknown) == maxUnknownFields {
-		c.addError(&c.Rejected, field.Forbidden(fldPath, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknownFields)))
+		c.reject(finding.Other, field.Forbidden(fldPath, fmt.Sprintf("more than %d unknown fields: remove them", maxUnknownFields)))
 		return
 	}
 	if c.Unknown == nil {
@@ -38,19 +36,20 @@ func (c *fieldChecker) handleUnknownField(members map[string]any, name string, t
 	path := fldPath.String()
 	c.Unknown[path] = true
 	advice, harmful := c.suggestFix(name, members[name], t)
-	detail := fmt.Sprintf("unknown field %.100q: %s", name, advice)
+	problem := fmt.Sprintf("unknown field %.100q", name)
+	detail := problem + ": " + advice
 	// In the workspaces list of a step or sidecar, the CRD schema has always allowed unknown fields, even under strict validation.
 	isWorkspaceUsage := t.Name() == workspaceUsageType
 	switch {
 	case c.Existing[path]:
-		c.warn(fldPath, "already present before this update: "+detail)
+		c.warn(finding.UnknownField, fldPath, "already present before this update: "+detail)
 		return
 	case c.Strict && !isWorkspaceUsage, harmful && policy != unknownPruned:
-		c.addError(&c.Rejected, field.Forbidden(fldPath, detail))
+		c.reject(finding.UnknownField, field.Forbidden(fldPath, detail))
 	case c.Remote, isWorkspaceUsage:
-		c.warn(fldPath, fmt.Sprintf("unknown field %.100q is dropped: %s", name, advice))
+		c.warn(finding.UnknownField, fldPath, problem+" is dropped: "+advice)
 	default:
-		c.warn(fldPath, fmt.Sprintf("unknown field %.100q%s: %s", name, RejectedByKubectl, advice))
+		c.add(&c.Warnings, finding.Finding{Reason: finding.UnknownField, Certainty: finding.RejectedByKubectl, Field: path, Detail: problem, Fix: advice})
 	}
 	if policy == unknownEmbedded && !harmful {
 		c.addNonportable(fldPath, "Tekton rejects an unknown field here from every client: correct or remove it")

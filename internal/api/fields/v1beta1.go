@@ -7,6 +7,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"millrace/internal/api/fields/finding"
 )
 
 // adjustFieldsForV1Beta1 adds the v1beta1 fields to the field list of a v1 type. It mirrors the
@@ -84,7 +86,7 @@ func (c *fieldChecker) rejectResourceOrdering(value any, fldPath *field.Path) {
 			c.Removed = map[string]bool{}
 		}
 		if c.Removed[from.String()] = true; !c.ExistingRemoved[from.String()] {
-			c.addError(&c.Rejected,
+			c.reject(finding.Other,
 				field.Forbidden(from, "PipelineResources were removed, so the 'from' field no longer sets the order of tasks: use runAfter and a workspace"))
 		}
 	}

@@ -22,7 +22,7 @@ const maxConcurrencyGroupBytes = 1024
 func Annotations(kind string, annotations map[string]string) field.ErrorList {
 	r := &validationReport{Stored: true}
 	r.validateAnnotations(kind, annotations, nil)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // ValidAnnotations returns annotations without those that [Annotations] rejects. It does not modify

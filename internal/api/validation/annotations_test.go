@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 )
 
@@ -32,7 +32,7 @@ func TestInvalidAnnotationErrorsNameTheAnnotation(t *testing.T) {
 		pipeline.Spec.Tasks = []crds.PipelineTask{{Name: "a", TaskSpec: &crds.EmbeddedTask{Metadata: meta}}}
 		run.Spec.TaskRunSpecs = []crds.PipelineTaskRunSpec{{PipelineTaskName: "a", Metadata: &meta}}
 		got := 0
-		count := func(errs field.ErrorList, _ []string) {
+		count := func(errs, _ finding.List) {
 			for _, err := range errs {
 				if strings.HasSuffix(err.Field, "metadata.annotations["+name+"]") {
 					got++

@@ -82,7 +82,7 @@ spec:
     params: [{name: p, value: $(tasks.a.outputs.x.uri)}, {name: q, value: $(tasks.a.outputs.uri)}]`), &pipeline))
 	errs, warnings := Pipeline(&pipeline, Options{Artifacts: true})
 	var fields []string
-	for _, warning := range warnings {
+	for _, warning := range warnings.Strings() {
 		name, _, _ := strings.Cut(warning, ":")
 		fields = append(fields, name)
 	}

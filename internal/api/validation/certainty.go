@@ -1,31 +1,28 @@
 package validation
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
 )
 
-// A warning about a failure starts with one of these phrases. Admission accepts the object, as Tekton does.
-// Lint reports [RunWillFail] as an error.
-const (
-	RunWillFail = "the run will fail: "
-	FailsIfUsed = "the task fails if it uses this param: " // the task always runs
-
-	taskFailsIfRun = "the task fails if it runs: "
-	stepFailsIfRun = "the step fails if it runs: "
-)
-
-// failsOnlyIf makes phrase the start of the warnings about failures, if applies is true and until restore is called.
-func (r *validationReport) failsOnlyIf(applies bool, phrase string) (restore func()) {
-	before := r.failurePhrase
+// failsOnlyIf gives the warnings about failures a weaker certainty, if applies is true and until restore is called.
+func (r *validationReport) failsOnlyIf(applies bool, condition finding.Certainty) (restore func()) {
+	before := r.failureCondition
 	if applies {
-		r.failurePhrase = phrase
+		r.failureCondition = condition
 	}
-	return func() { r.failurePhrase = before }
+	return func() { r.failureCondition = before }
+}
+
+// failureCertainty returns the certainty of a failure in the part of the object that is being validated.
+func (r *validationReport) failureCertainty() finding.Certainty {
+	return cmp.Or(r.failureCondition, finding.RunWillFail)
 }
 
 // OptionalTasks returns the tasks without which a run may succeed: those that may be skipped or have onError: continue,
@@ -56,7 +53,7 @@ func OptionalTasks(spec *crds.PipelineSpec) map[string]bool {
 
 func (r *validationReport) markOptionalTasks(spec *crds.PipelineSpec) {
 	if r.Strict {
-		return // only the wording of warnings depends on the result
+		return // only the certainty of warnings depends on the result
 	}
 	optional := OptionalTasks(spec)
 	if r.optionalTasks == nil {

@@ -2,10 +2,10 @@ package validation
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 func TestOtherWarningsDoNotHideAFailure(t *testing.T) {
@@ -13,7 +13,7 @@ func TestOtherWarningsDoNotHideAFailure(t *testing.T) {
 		Params: crds.ParamSpecs{{Name: "p"}},
 		Steps:  slices.Repeat([]crds.Step{{Image: "i", Script: "$(params.p)"}}, 2*maxWarnings),
 	}}}
-	if _, warnings := TaskRun(run, Options{}); len(warnings) != maxWarnings || !strings.Contains(warnings[maxWarnings-1], RunWillFail) {
+	if _, warnings := TaskRun(run, Options{}); len(warnings) != maxWarnings || warnings[maxWarnings-1].Certainty != finding.RunWillFail {
 		t.Errorf("got %q", warnings)
 	}
 }

@@ -47,7 +47,7 @@ func (r *validationReport) validateControl(kind, name, value string, fldPath *fi
 func TaskNames(annotations map[string]string, spec *crds.PipelineSpec) field.ErrorList {
 	r := &validationReport{}
 	r.validateTaskNames(annotations, spec)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 func (r *validationReport) validateTaskNames(annotations map[string]string, spec *crds.PipelineSpec) {

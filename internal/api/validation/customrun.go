@@ -4,10 +4,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // CustomRun validates a CustomRun, except for the custom task's own spec.
-func CustomRun(run *crds.CustomRun, o Options) (errs field.ErrorList, warnings []string) {
+func CustomRun(run *crds.CustomRun, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	spec, fldPath := &run.Spec, field.NewPath("spec")
 	r.validateMetadata(&run.ObjectMeta)

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
-func wantRejected[T any](t *testing.T, validate func(*T, Options) (field.ErrorList, []string), o Options, spec, fields string) {
+func wantRejected[T any](t *testing.T, validate func(*T, Options) (finding.List, finding.List), o Options, spec, fields string) {
 	t.Helper()
 	object := new(T)
 	must(t, yaml.UnmarshalStrict([]byte("metadata: {name: x}\nspec: {"+spec+"}"), object))
@@ -64,7 +64,7 @@ func TestBreakpointBeforeAnUnknownStepCausesAWarning(t *testing.T) {
 	run.Name = "debug"
 	errs, warnings := TaskRun(run, Options{Alpha: true})
 	const want = `spec.debug.breakpoints.beforeSteps[2]: the task has no step "chekc": use the name of one of its steps`
-	if len(errs) > 0 || len(warnings) != 1 || warnings[0] != want {
+	if len(errs) > 0 || len(warnings) != 1 || warnings[0].String() != want {
 		t.Errorf("errors %v, warnings %q", errs, warnings)
 	}
 }

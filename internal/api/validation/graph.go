@@ -8,6 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
 )
@@ -145,7 +146,8 @@ func (t taskRefChecker) checkResultRef(ref reference.Task, text graph.Text, sour
 		}
 		return
 	}
-	t.warnf(text.At, RunWillFail+"$(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
+	t.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, text.At,
+		"$(%s): task %q declares no result %q: declare it in the results of its taskSpec", ref.Name, ref.Task, ref.Result)
 }
 
 // StringResultProblem describes a reference that selects an element or key, for a result that is a string. It returns "" for other references.

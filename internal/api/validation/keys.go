@@ -11,12 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/fields"
-)
-
-// These phrases are in the messages about a key that Millrace does not read.
-const (
-	UnknownAnnotation = "unknown annotation"
-	UnknownLabel      = "unknown label"
+	"millrace/internal/api/fields/finding"
 )
 
 // knownAnnotations returns the annotations that users set.
@@ -104,30 +99,33 @@ func UnknownKeys(object metav1.Object) []string {
 	r := &validationReport{IgnoreInvalidAnnotations: true}
 	r.validateLabels(object.GetLabels(), nil)
 	r.validateAnnotations("", object.GetAnnotations(), nil)
-	return r.warnings
+	return r.warnings.Strings()
 }
 
 func (r *validationReport) reportUnknownAnnotation(key string, fldPath *field.Path) {
+	unknown := finding.Facts{Reason: finding.UnknownAnnotation}
 	switch {
 	case slices.Contains(internalAnnotations(), key):
 	case key == crds.LabelEngine:
-		r.rejectIfNewf(fldPath, "%s: set this key as a label of the Namespace", UnknownAnnotation)
+		r.rejectIfNewAboutf(unknown, fldPath, "unknown annotation: set this key as a label of the Namespace")
 	case hasOwnPrefix(key):
-		r.rejectIfNewf(fldPath, "%s: did you mean %s? For a key of your own, use another prefix", UnknownAnnotation, closestAnnotation(key))
+		r.rejectIfNewAboutf(unknown, fldPath, "unknown annotation: did you mean %s? For a key of your own, use another prefix", closestAnnotation(key))
 	default:
-		r.warnf(fldPath, "%s: did you mean %s?", UnknownAnnotation, closestAnnotation(key))
+		r.warnAboutf(unknown, fldPath, "unknown annotation: did you mean %s?", closestAnnotation(key))
 	}
 }
 
 // validateLabels rejects the labels under Millrace's prefix that it does not write itself. Users set only annotations on these objects.
 func (r *validationReport) validateLabels(labels map[string]string, parent *field.Path) {
+	unknown := finding.Facts{Reason: finding.UnknownLabel}
 	for _, key := range checkedKeys(labels) {
 		switch fldPath := parent.Child("metadata", "labels").Key(key); {
 		case slices.Contains(internalLabels(), key), !hasOwnPrefix(key):
 		case slices.Contains(knownAnnotations(), key):
-			r.rejectIfNewf(fldPath, "%s: move it to metadata.annotations", UnknownLabel)
+			r.rejectIfNewAboutf(unknown, fldPath, "unknown label: move it to metadata.annotations")
 		default:
-			r.rejectIfNewf(fldPath, "%s: did you mean the annotation %s? For a key of your own, use another prefix", UnknownLabel, closestAnnotation(key))
+			r.rejectIfNewAboutf(unknown, fldPath,
+				"unknown label: did you mean the annotation %s? For a key of your own, use another prefix", closestAnnotation(key))
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
 )
 
@@ -47,7 +48,7 @@ func (r *validationReport) validateMatrix(t *crds.PipelineTask, fldPath *field.P
 func (r *validationReport) validateMatrixValue(param crds.Param, want crds.ParamType, fldPath *field.Path) {
 	_, whole := reference.Whole(param.Value.StringVal)
 	if kind := defaulting.ValueType(param.Value); kind != want && !whole {
-		r.warnf(fldPath.Child("value"), RunWillFail+"%s",
+		r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, fldPath.Child("value"), "%s",
 			cmp.Or(defaulting.QuoteAdvice(param.Value), fmt.Sprintf("the value has type %s: change it to type %s", kind, want)))
 	}
 }

@@ -18,7 +18,7 @@ func NoEffect(run metav1.Object, pipeline *crds.PipelineSpec) []string {
 	r.warnIfNoGroup(annotations)
 	// A child inherits most annotations from its parent, which means them only for the tasks that they suit.
 	if slices.ContainsFunc(run.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return strings.HasPrefix(o.APIVersion, crds.Group+"/") }) {
-		return r.warnings
+		return r.warnings.Strings()
 	}
 	r.warnUnusedOptions(annotations, nil)
 	switch run := run.(type) {
@@ -31,7 +31,7 @@ func NoEffect(run metav1.Object, pipeline *crds.PipelineSpec) []string {
 			r.warnUnusedOnPipeline(run, pipeline)
 		}
 	}
-	return r.warnings
+	return r.warnings.Strings()
 }
 
 // warnIfNoGroup is not for the metadata of a pipeline task, whose group can come from its Task. The task's own run is checked instead.

@@ -12,6 +12,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
 )
 
@@ -135,15 +136,18 @@ func (r *validationReport) validateSuppliedParams(supplied crds.Params, declared
 		_, whole := reference.Whole(value.StringVal)
 		switch {
 		case !ok && spec.Default == nil:
-			r.warnf(fldPath.Index(i), RunWillFail+"param %q has no value and no default: add it to spec.params", truncate(spec.Name))
+			r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, fldPath.Index(i),
+				"param %q has no value and no default: add it to spec.params", truncate(spec.Name))
 		case !ok || got == want || whole:
 		case got == crds.ParamTypeObject && spec.Properties == nil:
 			r.addRequiredf(fldPath.Index(i).Child("properties"), "param %q has type %s but the run passes an object: "+
 				"declare its properties, or pass a value of the declared type", truncate(spec.Name), truncate(string(want)))
 		case defaulting.QuoteAdvice(value) != "":
-			r.warnf(fldPath.Index(i), RunWillFail+"in the run's param %q, %s", truncate(spec.Name), defaulting.QuoteAdvice(value))
+			r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, fldPath.Index(i),
+				"in the run's param %q, %s", truncate(spec.Name), defaulting.QuoteAdvice(value))
 		default:
-			r.warnf(fldPath.Index(i), RunWillFail+"param %q has type %s but the run passes a value of type %s: change one of them",
+			r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, fldPath.Index(i),
+				"param %q has type %s but the run passes a value of type %s: change one of them",
 				truncate(spec.Name), truncate(string(want)), got)
 		}
 	}

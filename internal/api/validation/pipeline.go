@@ -6,11 +6,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
 )
 
 // Pipeline validates a Pipeline, which must declare everything that its tasks use.
-func Pipeline(pipeline *crds.Pipeline, o Options) (field.ErrorList, []string) {
+func Pipeline(pipeline *crds.Pipeline, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	r.validateMetadata(&pipeline.ObjectMeta)
 	r.validateAnnotations(crds.KindPipeline, pipeline.Annotations, nil)
@@ -29,7 +30,7 @@ func PipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path, o Options) (fiel
 	o.Stored = true
 	r := &validationReport{Options: o}
 	r.validatePipelineSpec(spec, fldPath)
-	return r.errorsAndWarnings()
+	return r.errs.FieldErrors(), r.warnings.Strings()
 }
 
 func (r *validationReport) validatePipelineSpec(spec *crds.PipelineSpec, fldPath *field.Path) {
@@ -132,7 +133,7 @@ func (r *validationReport) validateEmbeddedVariables(t *crds.PipelineTask, known
 		_, isReference := reference.Whole(p.Value.StringVal)
 		s.passedStrings[p.Name] = p.Value.StringVal != "" && !isReference
 	}
-	defer r.failsOnlyIf(r.optionalTasks[t], taskFailsIfRun)()
+	defer r.failsOnlyIf(r.optionalTasks[t], finding.TaskFailsIfRun)()
 	for _, w := range t.Workspaces {
 		s.workspaces[w.Name] = true
 	}

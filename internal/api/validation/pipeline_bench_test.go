@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/test/util/cputime"
 )
 
@@ -169,8 +170,7 @@ func TestWorstCasePipelinesValidateQuickly(t *testing.T) {
 		}),
 	} {
 		for _, o := range []Options{{CEL: true, Alpha: true}, {CEL: true, Alpha: true, Strict: true}} {
-			var errs field.ErrorList
-			var warnings []string
+			var errs, warnings finding.List
 			cputime.Within(t, 5*time.Second, name, func() { errs, warnings = Pipeline(&crds.Pipeline{Spec: *spec}, o) })
 			if output := printed(errs, warnings); len(output) > 1<<20 {
 				t.Errorf("%s: %d bytes of errors and warnings, beginning with %.300s", name, len(output), output)

@@ -9,6 +9,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 )
 
 // FuzzPipeline checks that admission rejects every Pipeline that the reconciler's validation rejects.
@@ -40,7 +41,7 @@ func FuzzPipelineRun(f *testing.F) {
 		if !ok {
 			return
 		}
-		if output := printed(RunningPipelineRun(&run, o), nil); strings.Contains(output, "spec.pipelineSpec.") {
+		if output := printed(finding.Rejections(RunningPipelineRun(&run, o)...), nil); strings.Contains(output, "spec.pipelineSpec.") {
 			t.Errorf("RunningPipelineRun validated the embedded spec: %s", output)
 		}
 		var plain crds.PipelineRun

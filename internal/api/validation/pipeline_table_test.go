@@ -4,16 +4,15 @@ import (
 	"path/filepath"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/util/validation/field"
-
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // See TestTaskValidationMatchesGoldenFiles for the format of the testdata files.
 func TestPipelineValidationMatchesGoldenFiles(t *testing.T) {
 	pipeline := validator(Pipeline, func(o Options) func(*crds.Pipeline) { return o.Defaults.Pipeline })
 	run := validator(PipelineRun, func(o Options) func(*crds.PipelineRun) { return o.Defaults.PipelineRun })
-	for file, validate := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
+	for file, validate := range map[string]func(t *testing.T, text string) (finding.List, finding.List){
 		"pipeline.txt":          pipeline,
 		"graph.txt":             pipeline,
 		"matrix.txt":            pipeline,

@@ -8,12 +8,13 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
 )
 
 // PipelineRun validates a PipelineRun and its embedded pipeline, which may use the run's params and
 // workspaces without declaring them.
-func PipelineRun(run *crds.PipelineRun, o Options) (errs field.ErrorList, warnings []string) {
+func PipelineRun(run *crds.PipelineRun, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	r.validatePipelineRun(run)
 	if spec := run.Spec.PipelineSpec; spec != nil {
@@ -32,7 +33,7 @@ func RunningPipelineRun(run *crds.PipelineRun, o Options) field.ErrorList {
 	o.Strict, o.Stored = true, true
 	r := &validationReport{Options: o}
 	r.validatePipelineRun(run)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 func (r *validationReport) validatePipelineRun(run *crds.PipelineRun) {
@@ -127,15 +128,15 @@ func (r *validationReport) validateRunParamsAndWorkspaces(run *crds.PipelineRun,
 	bound := nameSet(run.Spec.Workspaces, func(w crds.WorkspaceBinding) string { return w.Name })
 	for i, w := range spec.Workspaces {
 		if !w.Optional && !bound[w.Name] {
-			r.warnf(fldPath.Child("workspaces").Index(i),
-				RunWillFail+"workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
+			r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail, Workspace: w.Name}, fldPath.Child("workspaces").Index(i),
+				"workspace %q is not bound: add it to spec.workspaces, or make it optional", w.Name)
 		}
 	}
 	tasks := nameSet(slices.Concat(spec.Tasks, spec.Finally), func(t crds.PipelineTask) string { return t.Name })
 	for i, s := range run.Spec.TaskRunSpecs {
 		if !tasks[s.PipelineTaskName] {
-			r.warnf(field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"),
-				RunWillFail+"the pipeline has no task %q: correct the name", s.PipelineTaskName)
+			r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, field.NewPath("spec", "taskRunSpecs").Index(i).Child("pipelineTaskName"),
+				"the pipeline has no task %q: correct the name", s.PipelineTaskName)
 		}
 	}
 }
@@ -159,7 +160,7 @@ func (r *validationReport) validateInlineVariables(run *crds.PipelineRun, fldPat
 		if hasEmbeddedSteps(*t) {
 			s := taskScope(&t.TaskSpec.TaskSpec)
 			s.allowsUndeclared = true
-			restore := r.failsOnlyIf(r.optionalTasks[t], taskFailsIfRun)
+			restore := r.failsOnlyIf(r.optionalTasks[t], finding.TaskFailsIfRun)
 			r.validateTaskVariables(&t.TaskSpec.TaskSpec, fldPath.Child("taskSpec"), s)
 			restore()
 		}

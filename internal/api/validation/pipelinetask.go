@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // validatePipelineTask checks one task in isolation. names holds the names of earlier tasks.
@@ -51,7 +52,7 @@ func (r *validationReport) validateTaskRefOrEmbedded(t *crds.PipelineTask, fldPa
 		r.validateTaskRef(t.TaskRef, fldPath.Child("taskRef"))
 	}
 	if t.TaskSpec != nil {
-		restore := r.failsOnlyIf(r.optionalTasks[t], taskFailsIfRun)
+		restore := r.failsOnlyIf(r.optionalTasks[t], finding.TaskFailsIfRun)
 		r.validateEmbeddedTask(t.TaskSpec, fldPath.Child("taskSpec"))
 		restore()
 	}

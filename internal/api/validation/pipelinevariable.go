@@ -2,6 +2,7 @@ package validation
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -88,11 +89,11 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	case first == nil, first.isStale && known.allowsUndeclared: // warnAboutTaskInputs reports the second
 	// The param exists, and the run may pass a value whose type fits the reference.
 	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)):
-		r.warnf(fldPath, "$(%s): %s", name, first.message)
+		r.warnAboutf(first.facts(name), fldPath, "$(%s): %s", name, first.message)
 	case first.isError && !known.allowsUndeclared:
-		r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", name, first.message)
+		r.reject(first.facts(name), field.Invalid(fldPath, field.OmitValueType{}, fmt.Sprintf("$(%s): %s", name, first.message)))
 	case r.Remote:
-		r.warnf(fldPath, "$(%s): %s", name, first.message)
+		r.warnAboutf(first.facts(name), fldPath, "$(%s): %s", name, first.message)
 	}
 }
 

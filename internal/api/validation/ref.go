@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 var urlPattern = regexp.MustCompile(`[\w-]+:/`)
@@ -29,7 +30,7 @@ func (r *validationReport) validateRef(name string, from crds.ResolverRef, fldPa
 			"check the spelling, or add it to --resolvers to silence this warning", from.Resolver)
 	case r.CheckResolver != nil:
 		if err := r.CheckResolver(from.Resolver); err != nil {
-			r.warnf(fldPath.Child("resolver"), RunWillFail+"%v", err)
+			r.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, fldPath.Child("resolver"), "%v", err)
 		}
 	}
 	r.rejectBetaFieldIfStable(from.Resolver != "", fldPath, "resolver")

@@ -1,7 +1,6 @@
 package validation
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // These limits keep responses readable. The API server truncates warnings at 4096 characters.
@@ -22,19 +22,22 @@ type validationReport struct {
 
 	variablesSubstituted bool // variables are already substituted; CEL is checked when it is evaluated
 
-	failurePhrase string                      // how a warning about a failure starts; "" means RunWillFail
-	optionalTasks map[*crds.PipelineTask]bool // see OptionalTasks
+	failureCondition finding.Certainty           // see failsOnlyIf; the zero value means that a failure is unconditional
+	optionalTasks    map[*crds.PipelineTask]bool // see OptionalTasks
 
-	errs             field.ErrorList
-	warnings         []string
+	errs, warnings   finding.List
 	compiledCELBytes int // bytes of CEL compiled so far; see maxCELBytes
 }
 
-func (r *validationReport) errorsAndWarnings() (field.ErrorList, []string) { return r.errs, r.warnings }
+func (r *validationReport) errorsAndWarnings() (errs, warnings finding.List) {
+	return r.errs, r.warnings
+}
 
-func (r *validationReport) addError(err *field.Error) {
+func (r *validationReport) addError(err *field.Error) { r.reject(finding.Facts{}, err) }
+
+func (r *validationReport) reject(facts finding.Facts, err *field.Error) {
 	if !r.atErrorLimit() {
-		r.errs = append(r.errs, err)
+		r.errs = append(r.errs, finding.Rejection(facts, err))
 	}
 }
 
@@ -62,18 +65,26 @@ func addUnsupportedValue[T ~string](r *validationReport, fldPath *field.Path, va
 	r.addError(field.NotSupported(fldPath, T(truncate(string(value))), supported))
 }
 
+// warnf adds an ordinary warning, which no caller needs to tell from others.
 func (r *validationReport) warnf(fldPath *field.Path, format string, args ...any) {
-	mayFail := strings.HasPrefix(format, RunWillFail) || strings.HasPrefix(format, FailsIfUsed)
-	if len(r.warnings) >= maxWarnings && !mayFail {
+	r.warnAboutf(finding.Facts{}, fldPath, format, args...)
+}
+
+func (r *validationReport) warnAboutf(facts finding.Facts, fldPath *field.Path, format string, args ...any) {
+	mayFailRun := facts.Certainty == finding.RunWillFail || facts.Certainty == finding.FailsIfUsed
+	if len(r.warnings) >= maxWarnings && !mayFailRun {
 		return
 	}
-	warning := fldPath.String() + ": " + fmt.Sprintf(format, args...)
+	warning := finding.Finding{Facts: facts, Field: fldPath.String(), Detail: fmt.Sprintf(format, args...)}
+	isRepeated := func(w finding.Finding) bool {
+		return w.Field == warning.Field && w.Certainty == warning.Certainty && w.Detail == warning.Detail
+	}
 	switch {
-	case slices.Contains(r.warnings, warning):
+	case slices.ContainsFunc(r.warnings, isRepeated):
 	case len(r.warnings) < maxWarnings:
 		r.warnings = append(r.warnings, warning)
 	default: // lint's exit code depends on this warning, so it replaces a less important one
-		if i := slices.IndexFunc(r.warnings, func(w string) bool { return !strings.Contains(w, RunWillFail) }); i >= 0 {
+		if i := slices.IndexFunc(r.warnings, func(w finding.Finding) bool { return w.Certainty != finding.RunWillFail }); i >= 0 {
 			r.warnings = append(slices.Delete(r.warnings, i, i+1), warning)
 		}
 	}
@@ -82,11 +93,17 @@ func (r *validationReport) warnf(fldPath *field.Path, format string, args ...any
 // warnRunWillFailf reports a problem that Tekton's admission accepts but that fails the run, or a task or step if it runs (see failsOnlyIf).
 // It is a warning, or an error if Options.Strict is set.
 func (r *validationReport) warnRunWillFailf(fldPath *field.Path, value any, format string, args ...any) {
-	if r.Strict {
-		r.addInvalidf(fldPath, value, format, args...)
-		return
+	r.warnRunWillFailAboutf(finding.Facts{}, fldPath, value, format, args...)
+}
+
+// warnRunWillFailAboutf is warnRunWillFailf for a problem with a reason or a subject. It sets facts.Certainty.
+func (r *validationReport) warnRunWillFailAboutf(facts finding.Facts, fldPath *field.Path, value any, format string, args ...any) {
+	facts.Certainty = r.failureCertainty()
+	if !r.Strict {
+		r.warnAboutf(facts, fldPath, format, args...)
+	} else if !r.atErrorLimit() {
+		r.reject(facts, field.Invalid(fldPath, omitIfLong(value), fmt.Sprintf(format, args...)))
 	}
-	r.warnf(fldPath, cmp.Or(r.failurePhrase, RunWillFail)+format, args...)
 }
 
 // OriginPod is a value of field.Error.Origin. It marks an error that Tekton would notice only when the API server rejects the run's pod.
@@ -96,7 +113,7 @@ const OriginPod = "pod"
 func (r *validationReport) warnInvalidPodf(fldPath *field.Path, value any, format string, args ...any) {
 	before := len(r.errs)
 	r.warnRunWillFailf(fldPath, value, format, args...)
-	r.errs[before:].WithOrigin(OriginPod)
+	r.errs[before:].FieldErrors().WithOrigin(OriginPod)
 }
 
 // omitIfLong keeps long values, such as scripts, out of error messages.

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // MaxContainers limits a task's steps and sidecars, which share 12 KiB of termination messages.
@@ -139,7 +139,7 @@ func (r *validationReport) validateStepVariables(step *crds.Step, i int, fldPath
 		rules := fieldRules{stepIndex: i, allowsWholeValue: true, allowsStepResults: true, isInGuard: guard.Operator == crds.WhenIn}
 		r.validateNestedVariables(fldPath.Child("when").Index(j), guard, s, rules)
 	}
-	defer r.failsOnlyIf(len(step.When) > 0, stepFailsIfRun)()
+	defer r.failsOnlyIf(len(step.When) > 0, finding.StepFailsIfRun)()
 	text := fieldRules{rejectsInvalidRefs: true, stepIndex: i}
 	script := fieldRules{rejectsInvalidRefs: true, stepIndex: i, isScript: true, declaredStepResults: stepResultNames(step.Results)}
 	for _, item := range []struct {

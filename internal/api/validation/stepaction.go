@@ -1,16 +1,18 @@
 package validation
 
 import (
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
 )
 
 // StepAction validates a StepAction, which cannot use its task's params or volumes.
-func StepAction(action *crds.StepAction, o Options) (errs field.ErrorList, warnings []string) {
+func StepAction(action *crds.StepAction, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	fldPath := field.NewPath("spec")
 	spec := &action.Spec
@@ -58,8 +60,8 @@ func (r *validationReport) validateActionVariables(spec *crds.StepActionSpec, fl
 	reference.Each(spec.Script, func(name string) {
 		_, isParam := reference.Of("params", name)
 		if isParam && !inScript {
-			r.addForbiddenf(fldPath.Child("script"), "$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"",
-				name, name)
+			detail := fmt.Sprintf("$(%s) in a script allows command injection: pass it in env, {name: X, value: $(%s)}, and use \"$X\"", name, name)
+			r.reject(finding.Facts{Reason: finding.ScriptInjection}, field.Forbidden(fldPath.Child("script"), detail))
 		}
 		inScript = inScript || isParam
 	})

@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/formats/origin"
 	"millrace/internal/formats/velero"
 )
@@ -18,11 +20,15 @@ import (
 
 // rejectIfNewf reports a mistake in a label or annotation. It is an error for a new object, and otherwise a warning.
 func (r *validationReport) rejectIfNewf(fldPath *field.Path, format string, args ...any) {
+	r.rejectIfNewAboutf(finding.Facts{}, fldPath, format, args...)
+}
+
+func (r *validationReport) rejectIfNewAboutf(facts finding.Facts, fldPath *field.Path, format string, args ...any) {
 	if r.Stored || r.IgnoreInvalidAnnotations {
-		r.warnf(fldPath, format, args...)
+		r.warnAboutf(facts, fldPath, format, args...)
 		return
 	}
-	r.addForbiddenf(fldPath, format, args...)
+	r.reject(facts, field.Forbidden(fldPath, fmt.Sprintf(format, args...)))
 }
 
 // RepeatsStored reports whether a new object has its metadata from a stored one: it is a child run, a rerun, or comes from a Velero backup.
@@ -68,7 +74,7 @@ func NewTaskRun(run *crds.TaskRun, task *crds.Task) field.ErrorList {
 	}
 	r := &validationReport{}
 	r.validateOwnMetadata(crds.KindTaskRun, &run.ObjectMeta, &definition)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // NewPipelineRun is like [NewTaskRun]. It also checks the metadata that the run's spec embeds.
@@ -86,7 +92,7 @@ func NewPipelineRun(run *crds.PipelineRun, pipeline *crds.Pipeline) field.ErrorL
 		r.validateEmbeddedMetadata(crds.KindTaskRun, override.Metadata, fldPath.Child("taskRunSpecs").Index(i))
 	}
 	r.validateTaskMetadata(run.Spec.PipelineSpec, fldPath.Child("pipelineSpec"))
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // validateOwnMetadata skips what the run may have inherited from its stored definition, which happens before its first status write.

@@ -5,10 +5,11 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 )
 
 // Task validates a Task, which must declare every param that it uses.
-func Task(task *crds.Task, o Options) (errs field.ErrorList, warnings []string) {
+func Task(task *crds.Task, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	fldPath := field.NewPath("spec")
 	r.validateMetadata(&task.ObjectMeta)
@@ -24,7 +25,7 @@ func ResolvedTask(spec *crds.TaskSpec, fldPath *field.Path, o Options) field.Err
 	o.Strict = true
 	r := &validationReport{Options: o, variablesSubstituted: true}
 	r.validateTaskSpec(spec, fldPath)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // TaskVariables returns an error for each variable in a task that is invalid for these param
@@ -41,21 +42,21 @@ func TaskVariables(spec *crds.TaskSpec, values map[string]crds.ParamValue, fldPa
 		s.alwaysValidRefs["params."+name] = p.paramType == crds.ParamTypeString
 	}
 	r.validateTaskVariables(spec, fldPath, s)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // TooMany returns an error if a task exceeds MaxContainers. Call it before any per-step work.
 func TooMany(spec *crds.TaskSpec, fldPath *field.Path) field.ErrorList {
 	r := &validationReport{Strict: true}
 	r.validateContainerCount(spec, fldPath.Child("steps"))
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // ReferringStep validates a step that refers to a StepAction.
 func ReferringStep(step *crds.Step, fldPath *field.Path, o Options) field.ErrorList {
 	r := &validationReport{Options: o}
 	r.validateStepWithRef(step, fldPath)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 func (r *validationReport) validateTaskSpec(spec *crds.TaskSpec, fldPath *field.Path) {

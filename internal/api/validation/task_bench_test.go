@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/test/util/cputime"
 )
 
@@ -95,8 +96,7 @@ func TestWorstCaseTasksValidateQuickly(t *testing.T) {
 			Workspaces: make([]crds.WorkspaceDeclaration, 30_000)},
 	} {
 		task := &crds.Task{Spec: *spec}
-		var errs field.ErrorList
-		var warnings []string
+		var errs, warnings finding.List
 		cputime.Within(t, 5*time.Second, name, func() { errs, warnings = Task(task, Options{}) })
 		if output := printed(errs, warnings); len(output) > 100<<10 {
 			t.Errorf("%s: %d bytes of errors and warnings, beginning with %.300s", name, len(output), output)

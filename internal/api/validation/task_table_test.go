@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected output in testdata")
@@ -26,7 +27,7 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 //
 // Update cases separate the old and new objects with "=>". A top-level options key sets the Options for that case.
 func TestTaskValidationMatchesGoldenFiles(t *testing.T) {
-	for file, validate := range map[string]func(t *testing.T, text string) (field.ErrorList, []string){
+	for file, validate := range map[string]func(t *testing.T, text string) (finding.List, finding.List){
 		"task.txt":          validator(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
 		"variables.txt":     validator(Task, func(o Options) func(*crds.Task) { return o.Defaults.Task }),
 		"stepaction.txt":    validator(StepAction, func(o Options) func(*crds.StepAction) { return o.Defaults.StepAction }),
@@ -37,7 +38,7 @@ func TestTaskValidationMatchesGoldenFiles(t *testing.T) {
 	}
 }
 
-func runTable(t *testing.T, file string, validate func(t *testing.T, text string) (field.ErrorList, []string)) {
+func runTable(t *testing.T, file string, validate func(t *testing.T, text string) (finding.List, finding.List)) {
 	t.Helper()
 	table, err := os.ReadFile(file)
 	must(t, err)
@@ -57,13 +58,13 @@ func runTable(t *testing.T, file string, validate func(t *testing.T, text string
 	}
 }
 
-func printed(errs field.ErrorList, warnings []string) string {
+func printed(errs, warnings finding.List) string {
 	var out strings.Builder
 	for _, err := range errs {
-		out.WriteString("refused " + err.Error() + "\n")
+		out.WriteString("refused " + err.String() + "\n")
 	}
 	for _, warning := range warnings {
-		out.WriteString("warned " + warning + "\n")
+		out.WriteString("warned " + warning.String() + "\n")
 	}
 	if out.Len() == 0 {
 		return "accepted\n"
@@ -113,9 +114,9 @@ func parse(t *testing.T, text string, into any) {
 }
 
 // validator returns a function that validates a YAML object. That function also checks that defaulting does not change the validation result.
-func validator[T any](validate func(*T, Options) (field.ErrorList, []string),
-	fill func(Options) func(*T)) func(t *testing.T, text string) (field.ErrorList, []string) {
-	return func(t *testing.T, text string) (field.ErrorList, []string) {
+func validator[T any](validate func(*T, Options) (finding.List, finding.List),
+	fill func(Options) func(*T)) func(t *testing.T, text string) (finding.List, finding.List) {
+	return func(t *testing.T, text string) (finding.List, finding.List) {
 		t.Helper()
 		o := optionsIn(t, text)
 		var object T
@@ -133,8 +134,8 @@ func validator[T any](validate func(*T, Options) (field.ErrorList, []string),
 	}
 }
 
-func updateValidator[T any](validate func(updated, old *T, o Options) field.ErrorList) func(t *testing.T, text string) (field.ErrorList, []string) {
-	return func(t *testing.T, text string) (field.ErrorList, []string) {
+func updateValidator[T any](validate func(updated, old *T, o Options) field.ErrorList) func(t *testing.T, text string) (finding.List, finding.List) {
+	return func(t *testing.T, text string) (finding.List, finding.List) {
 		t.Helper()
 		before, after, ok := strings.Cut(text, "\n=>\n")
 		if !ok {
@@ -143,7 +144,7 @@ func updateValidator[T any](validate func(updated, old *T, o Options) field.Erro
 		var old, updated T
 		parse(t, before, &old)
 		parse(t, after, &updated)
-		return validate(&updated, &old, optionsIn(t, before)), nil
+		return finding.Rejections(validate(&updated, &old, optionsIn(t, before))...), nil
 	}
 }
 
@@ -164,7 +165,7 @@ func TestVariablesLeftAfterSubstitutionAreValidatedAsPlainText(t *testing.T) {
 	} {
 		var task crds.TaskSpec
 		parse(t, "{"+spec+"}", &task)
-		if got := printed(ResolvedTask(&task, field.NewPath("spec", "taskSpec"), Options{CEL: true}), nil); got != want {
+		if got := printed(finding.Rejections(ResolvedTask(&task, field.NewPath("spec", "taskSpec"), Options{CEL: true})...), nil); got != want {
 			t.Errorf("%s:\n got %swant %s", spec, got, want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
 )
@@ -39,7 +40,7 @@ func (c inputChecker) checkTask(t *crds.PipelineTask, fldPath *field.Path) {
 		c.checkEmbeddedParams(t, fldPath)
 	}
 	graph.TextsOutsideSpec(&crds.PipelineTask{When: t.When}, fldPath, c.checkText)
-	defer c.failsOnlyIf(c.optionalTasks[t], taskFailsIfRun)()
+	defer c.failsOnlyIf(c.optionalTasks[t], finding.TaskFailsIfRun)()
 	graph.TextsOutsideSpec(&crds.PipelineTask{TaskRef: t.TaskRef, PipelineRef: t.PipelineRef, Workspaces: t.Workspaces}, fldPath, c.checkText)
 	var used map[string]bool
 	if hasEmbeddedSteps(*t) {
@@ -49,7 +50,7 @@ func (c inputChecker) checkTask(t *crds.PipelineTask, fldPath *field.Path) {
 	}
 	checkParams := func(params crds.Params, fldPath *field.Path) {
 		for i, param := range params {
-			restore := c.failsOnlyIf(c.failurePhrase == "" && !used[param.Name], FailsIfUsed)
+			restore := c.failsOnlyIf(c.failureCertainty() == finding.RunWillFail && !used[param.Name], finding.FailsIfUsed)
 			reference.EachOf(param.Value, func(name string) { c.checkReference(name, fldPath.Index(i).Child("value")) })
 			restore()
 		}
@@ -68,7 +69,7 @@ func (c inputChecker) checkText(text graph.Text) {
 }
 
 func (c inputChecker) isRejected(fldPath *field.Path) bool {
-	return c.atErrorLimit() || slices.ContainsFunc(c.errs, func(err *field.Error) bool { return strings.HasPrefix(err.Field, fldPath.String()) })
+	return c.atErrorLimit() || slices.ContainsFunc(c.errs, func(err finding.Finding) bool { return strings.HasPrefix(err.Field, fldPath.String()) })
 }
 
 func (c inputChecker) checkReference(name string, fldPath *field.Path) {
@@ -85,7 +86,8 @@ func (c inputChecker) checkReference(name string, fldPath *field.Path) {
 	case isUnquotedBracket(name, ok):
 		problem = unquotedBracketWarning()
 	case !declared && c.scope.isPipeline:
-		c.warnf(fldPath, "$(%s): the pipeline has no such param, so each run must pass it: declare it in params, or correct the name", truncate(name))
+		c.warnAboutf(finding.Facts{Variable: name}, fldPath,
+			"$(%s): the pipeline has no such param, so each run must pass it: declare it in params, or correct the name", truncate(name))
 	case !declared:
 		problem = c.scope.unknownParamProblem(name)
 	case info.paramType == crds.ParamTypeArray:
@@ -95,12 +97,12 @@ func (c inputChecker) checkReference(name string, fldPath *field.Path) {
 			problem = refWarning("object %q has no key %q: declare it in its properties, or correct the name", truncate(v.Name), truncate(key))
 		}
 	case v.Whole() && info.quoteAdvice() != "":
-		c.warnf(fldPath, "$(%s): %s", truncate(name), stringParamProblem(v, info).message)
+		c.warnAboutReference(fldPath, name, stringParamProblem(v, info), finding.NoFailure)
 	case v.Rest != "" && !v.Whole():
 		problem = stringParamProblem(v, info)
 	}
 	if problem != nil {
-		c.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), problem.message)
+		c.warnReferenceWillFail(fldPath, name, problem)
 	}
 }
 
@@ -110,14 +112,15 @@ func (c inputChecker) checkEmbeddedParams(t *crds.PipelineTask, fldPath *field.P
 	for i, param := range t.Params {
 		want, got := declared[param.Name].paramType, defaulting.ValueType(param.Value)
 		if want != "" && want != got && !strings.HasPrefix(param.Value.StringVal, "$(") {
-			c.warnf(fldPath.Child("params").Index(i).Child("value"), RunWillFail+"param %q has type %s, but %s", truncate(param.Name), want,
+			c.warnAboutf(finding.Facts{Certainty: finding.RunWillFail}, fldPath.Child("params").Index(i).Child("value"),
+				"param %q has type %s, but %s", truncate(param.Name), want,
 				cmp.Or(defaulting.QuoteAdvice(param.Value), fmt.Sprintf("the value has type %s: change one of them", got)))
 		}
 	}
 	for i, spec := range t.TaskSpec.Params {
 		if spec.Default == nil && !passed[spec.Name] && !c.scope.isPipeline && !c.scope.declaresParam(spec.Name) {
-			c.warnf(fldPath.Child("taskSpec", "params").Index(i),
-				RunWillFail+"$(params.%s) has no value and no default: pass it to the task", truncate(spec.Name))
+			c.warnAboutf(finding.Facts{Certainty: finding.RunWillFail, Variable: "params." + spec.Name}, fldPath.Child("taskSpec", "params").Index(i),
+				"$(params.%s) has no value and no default: pass it to the task", truncate(spec.Name))
 		}
 	}
 }
@@ -130,10 +133,10 @@ func (c inputChecker) checkEmbeddedSteps(t *crds.PipelineTask, fldPath *field.Pa
 	own, passed := &variableScope{params: indexParams(t.TaskSpec.Params), pipelineScope: c.scope}, passedParams(t)
 	isKnown := func(name string) bool { return passed[name] || own.declaresParam(name) }
 	for i := range t.TaskSpec.Steps {
-		restore := c.failsOnlyIf(len(t.TaskSpec.Steps[i].When) > 0, stepFailsIfRun)
+		restore := c.failsOnlyIf(len(t.TaskSpec.Steps[i].When) > 0, finding.StepFailsIfRun)
 		EachCommandReference(&t.TaskSpec.Steps[i], func(name string) {
 			if v, ok := reference.Of("params", name); ok && !isKnown(v.Name) && !isKnown(v.Name+v.Rest) && !c.isRejected(fldPath.Index(i)) {
-				c.warnRunWillFailf(fldPath.Index(i), field.OmitValueType{}, "$(%s): %s", truncate(name), own.unknownParamProblem(name).message)
+				c.warnReferenceWillFail(fldPath.Index(i), name, own.unknownParamProblem(name))
 			}
 		})
 		restore()
@@ -144,7 +147,8 @@ func (c inputChecker) checkEmbeddedWorkspaces(t *crds.PipelineTask, fldPath *fie
 	for i, w := range t.Workspaces {
 		isRequired := func(d crds.WorkspaceDeclaration) bool { return d.Name == w.Name && !d.Optional && !c.scope.isPipeline }
 		if name := cmp.Or(w.Workspace, w.Name); !c.scope.workspaces[name] && slices.ContainsFunc(t.TaskSpec.Workspaces, isRequired) {
-			c.warnRunWillFailf(fldPath.Index(i), name, "the pipeline has no workspace %q: add it to spec.workspaces, or correct the name", truncate(name))
+			c.warnRunWillFailAboutf(finding.Facts{Workspace: name}, fldPath.Index(i), name,
+				"the pipeline has no workspace %q: add it to spec.workspaces, or correct the name", truncate(name))
 		}
 	}
 }

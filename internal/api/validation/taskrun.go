@@ -10,11 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // TaskRun validates a TaskRun and its embedded task, which may use the run's params and workspaces
 // without declaring them.
-func TaskRun(run *crds.TaskRun, o Options) (errs field.ErrorList, warnings []string) {
+func TaskRun(run *crds.TaskRun, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateAnnotations(crds.KindTaskRun, run.Annotations, nil)
@@ -43,7 +44,7 @@ func RunningTaskRun(run *crds.TaskRun, o Options) field.ErrorList {
 	r := &validationReport{Options: o}
 	r.validateMetadata(&run.ObjectMeta)
 	r.validateTaskRunSpec(&run.Spec, field.NewPath("spec"))
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 func (r *validationReport) validateTaskRunSpec(spec *crds.TaskRunSpec, fldPath *field.Path) {

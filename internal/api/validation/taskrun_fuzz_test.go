@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/test/util/cputime"
 )
 
@@ -26,7 +27,7 @@ func FuzzTaskRun(f *testing.F) {
 		if !ok {
 			return
 		}
-		if output := printed(RunningTaskRun(&run, o), nil); strings.Contains(output, "spec.taskSpec.") {
+		if output := printed(finding.Rejections(RunningTaskRun(&run, o)...), nil); strings.Contains(output, "spec.taskSpec.") {
 			t.Errorf("RunningTaskRun validated the embedded spec: %s", output)
 		}
 		var plain crds.TaskRun
@@ -74,7 +75,8 @@ func TestDefaultingKeepsValidObjectsValid(t *testing.T) {
 }
 
 // countValid returns the number of valid objects in a testdata file, and checks that each stays valid after defaulting.
-func countValid[T any](t *testing.T, file string, validate func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (n int) {
+func countValid[T any](t *testing.T, file string, validate func(*T, Options) (errs, warnings finding.List), o Options, fill func(*T),
+) (n int) {
 	t.Helper()
 	for _, text := range objectsOf(t, file) {
 		var object T
@@ -115,7 +117,9 @@ func seed(f *testing.F, file string) {
 
 // validateAndDefault checks that validation is fast and keeps to maxErrors and maxWarnings. It also checks that defaulting is idempotent
 // and keeps the object valid. It returns the defaulted object, or false if raw does not decode.
-func validateAndDefault[T any](t *testing.T, raw []byte, validate func(*T, Options) (field.ErrorList, []string), o Options, fill func(*T)) (object T, ok bool) {
+func validateAndDefault[T any](
+	t *testing.T, raw []byte, validate func(*T, Options) (errs, warnings finding.List), o Options, fill func(*T),
+) (object T, ok bool) {
 	t.Helper()
 	if json.Unmarshal(raw, &object) != nil {
 		return object, false
@@ -123,8 +127,7 @@ func validateAndDefault[T any](t *testing.T, raw []byte, validate func(*T, Optio
 	if _, err := json.Marshal(object); err != nil {
 		return object, false
 	}
-	var before field.ErrorList
-	var warnings []string
+	var before, warnings finding.List
 	cputime.Within(t, 5*time.Second, "an object", func() { before, warnings = validate(&object, o) })
 	if len(before) > maxErrors || len(warnings) > maxWarnings {
 		t.Errorf("%d errors, %d warnings", len(before), len(warnings))

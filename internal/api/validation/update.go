@@ -127,7 +127,7 @@ func TaskRunUpdate(updated, old *crds.TaskRun, o Options) field.ErrorList {
 	})
 	r.validateLabelsUnchanged(updated.Labels, old.Labels)
 	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
-	return r.errs
+	return r.errs.FieldErrors()
 }
 
 // PipelineRunUpdate is like [TaskRunUpdate], but only spec.status of a started run may change.
@@ -143,5 +143,5 @@ func PipelineRunUpdate(updated, old *crds.PipelineRun, o Options) field.ErrorLis
 	r.validateLabelsUnchanged(updated.Labels, old.Labels)
 	r.validateGroupParamsUnchanged(old, updated.Spec.Params, old.Spec.Params)
 	r.validateRerunUnchanged(updated, old)
-	return r.errs
+	return r.errs.FieldErrors()
 }

@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
 )
 
@@ -135,7 +136,23 @@ type refProblem struct {
 	isStale          bool // an object lacks the key
 	selectsInString  bool // a string has an index or key
 	outOfRange       bool // an array lacks the index
+	reason           finding.Reason
 	message          string
+}
+
+// facts describes the problem, for the reference $(name).
+func (p *refProblem) facts(name string) finding.Facts {
+	return finding.Facts{Reason: p.reason, Variable: name}
+}
+
+func (r *validationReport) warnAboutReference(fldPath *field.Path, name string, p *refProblem, certainty finding.Certainty) {
+	facts := p.facts(name)
+	facts.Certainty = certainty
+	r.warnAboutf(facts, fldPath, "$(%s): %s", truncate(name), p.message)
+}
+
+func (r *validationReport) warnReferenceWillFail(fldPath *field.Path, name string, p *refProblem) {
+	r.warnRunWillFailAboutf(p.facts(name), fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), p.message)
 }
 
 func refError(format string, args ...any) *refProblem {
@@ -160,16 +177,16 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 		case f == nil || rejected || s.alwaysValidRefs[name] || r.isRemoteParam(s, name):
 		case f.isError && rules.rejectsInvalidRefs, f.misplacedStepRef && rules.rejectsMisplacedStepRefs:
 			rejected = true
-			r.addInvalidf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+			r.reject(f.facts(name), field.Invalid(fldPath, field.OmitValueType{}, fmt.Sprintf("$(%s): %s", truncate(name), f.message)))
 		case s.isPassedParam(name, f):
 		case f.outOfRange && rules.isInGuard:
-			r.warnf(fldPath, "the step is skipped: $(%s): %s", truncate(name), f.message)
+			r.warnAboutReference(fldPath, name, f, finding.StepIsSkipped)
 		case f.failsRun || f.isError && rules.isStepActionParam:
-			restore := r.failsOnlyIf(rules.isStepActionParam && r.failurePhrase == "", FailsIfUsed)
-			r.warnRunWillFailf(fldPath, field.OmitValueType{}, "$(%s): %s", truncate(name), f.message)
+			restore := r.failsOnlyIf(rules.isStepActionParam && r.failureCertainty() == finding.RunWillFail, finding.FailsIfUsed)
+			r.warnReferenceWillFail(fldPath, name, f)
 			restore()
 		default:
-			r.warnf(fldPath, "$(%s): %s", truncate(name), f.message)
+			r.warnAboutReference(fldPath, name, f, finding.NoFailure)
 		}
 	})
 	if rules.isScript {
@@ -196,7 +213,8 @@ func (r *validationReport) warnScriptInjection(fldPath *field.Path, script strin
 		}
 	})
 	if first != "" {
-		r.warnf(fldPath, "$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", truncate(first))
+		r.warnAboutf(finding.Facts{Reason: finding.ScriptInjection}, fldPath,
+			"$(%s) in a script allows command injection: pass it in env as X, and use \"$X\"", truncate(first))
 	}
 }
 
@@ -231,9 +249,9 @@ func (s *variableScope) checkReference(name, text string, rules fieldRules) *ref
 // because Tekton does not check this form.
 func (s *variableScope) checkLegacyParam(name, text string, rules fieldRules) *refProblem {
 	if f := s.checkParam(name, text, rules); f != nil {
-		return &refProblem{failsRun: f.failsRun, message: f.message}
+		return &refProblem{failsRun: f.failsRun, reason: f.reason, message: f.message}
 	}
-	return &refProblem{message: fmt.Sprintf("deprecated syntax: use $(%s)", truncate(name))}
+	return &refProblem{reason: finding.Deprecated, message: fmt.Sprintf("deprecated syntax: use $(%s)", truncate(name))}
 }
 
 func (s *variableScope) checkParam(name, text string, rules fieldRules) *refProblem {
@@ -299,7 +317,7 @@ func (s *variableScope) unknownParamProblem(name string) *refProblem {
 	if dotted := strings.TrimPrefix(name, "params."); s.declaresParam(dotted) {
 		return refError("a param name that contains a dot needs brackets: use $(params[%q])", truncate(dotted))
 	}
-	return refError("non-existent variable: declare it in params, or correct the name")
+	return &refProblem{isError: true, reason: finding.UndeclaredParam, message: "non-existent variable: declare it in params, or correct the name"}
 }
 
 // hasTooManyDots reports whether a variable selects a nested key, as in $(params.a.b.c).

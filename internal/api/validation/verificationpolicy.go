@@ -8,10 +8,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // VerificationPolicy validates a VerificationPolicy. It does not parse the public keys.
-func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs field.ErrorList, warnings []string) {
+func VerificationPolicy(policy *crds.VerificationPolicy, o Options) (errs, warnings finding.List) {
 	r := &validationReport{Options: o}
 	spec, fldPath := policy.Spec, field.NewPath("spec")
 	r.validateMetadata(&policy.ObjectMeta)

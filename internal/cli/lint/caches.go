@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/base/collect"
 	"millrace/internal/formats/cachespec"
@@ -50,8 +51,8 @@ func (o *Object) hasCacheParam(name string) bool {
 }
 
 // isAboutCachePlaceholder reports whether admission's error or warning quotes an entry that Pipelines-as-Code has yet to complete.
-func isAboutCachePlaceholder(message string) bool {
-	return strings.Contains(message, crds.AnnotationCache+"]: ") && placeholderPattern.MatchString(message)
+func isAboutCachePlaceholder(f finding.Finding) bool {
+	return strings.HasSuffix(f.Field, crds.AnnotationCache+"]") && placeholderPattern.MatchString(f.Message())
 }
 
 // checkRun checks the annotations in a PipelineRun. One in taskRunSpecs replaces the run's own for that task.

@@ -133,7 +133,7 @@ func (d *document) reportParseError(err error, cfg Config) {
 		o = &Object{document: d, Kind: string(kind[1]), Name: guessName(d.text), unparsed: true, passedParams: map[string]bool{}}
 		d.file.objects = append(d.file.objects, o)
 	}
-	d.addFinding(o, &yamlv3.Node{Line: located.Line, Column: located.Column}, ruleSyntax, Error, "", located.Message)
+	d.addFinding(o, &yamlv3.Node{Line: located.Line, Column: located.Column}, Finding{Rule: ruleSyntax, Severity: Error, Message: located.Message})
 }
 
 // These patterns find the kind and name in a document that cannot be parsed.

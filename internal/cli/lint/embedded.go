@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/variables"
@@ -19,7 +20,7 @@ import (
 // embedded treats an embedded spec like a Task that the object refers to.
 func (r referenceChecker) embedded(title string, spec *crds.TaskSpec) *use {
 	task := &use{signature: newSignature(&Object{Typed: &crds.Task{Spec: *spec}}), referrer: r.referrer, definition: r.referrer}
-	task.title = title
+	task.title, task.embedded = title, true
 	return task
 }
 
@@ -95,8 +96,10 @@ func checkObjectKeys(o *Object, declared crds.ParamSpecs, params crds.Params, at
 	for i, param := range params {
 		if spec, ok := s.params[param.Name]; ok && param.Value.Type == crds.ParamTypeObject {
 			if err := variables.Check(crds.ParamSpecs{spec}, params[i:i+1]); err != nil {
-				o.report(ruleParamType, Error, at.Child("params").Index(i).Child("value").String(),
-					fmt.Sprintf("%s$(params.%s) does not fit its declaration: %v", validation.RunWillFail, param.Name, err))
+				o.reportFinding(ruleParamType, Error, finding.Finding{
+					Certainty: finding.RunWillFail, Variable: "params." + param.Name,
+					Field: at.Child("params").Index(i).Child("value").String(), Detail: fmt.Sprintf("$(params.%s) does not fit its declaration: %v", param.Name, err),
+				})
 			}
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"go.yaml.in/yaml/v3"
+
+	"millrace/internal/api/fields/finding"
 )
 
 // maxFindings limits the findings per document and severity.
@@ -22,6 +24,9 @@ const (
 
 // A Finding is a problem at a position in a file. Lines and columns start at 1.
 type Finding struct {
+	// Facts are for code that acts on the finding. Message is only for display.
+	finding.Facts `json:"-"`
+
 	File     string   `json:"file"`
 	Line     int      `json:"line"`
 	Column   int      `json:"column"`
@@ -45,26 +50,32 @@ func (f Finding) String() string {
 // A problem is a finding whose position is not known yet. Positions need a second parse of the
 // document, so they are all computed together, after the last check.
 type problem struct {
+	finding.Finding
+
 	object   *Object // nil for the whole document
 	rule     Rule
 	severity Severity
-	field    string
-	message  string
 }
 
 // report records a problem with a field of the object. It returns false if further problems of this
 // rule and severity would be dropped, so that the caller can stop looking for them.
 func (o *Object) report(rule Rule, severity Severity, field, message string) bool {
+	return o.reportFinding(rule, severity, finding.Finding{Field: field, Detail: message})
+}
+
+// reportFinding is report for a problem that has facts.
+func (o *Object) reportFinding(rule Rule, severity Severity, f finding.Finding) bool {
 	d := o.document
+	holdsForAnyValue := rule == RuleUnknownField || rule == ruleUnknownVariable || isAboutUnknownKey(f)
 	switch {
 	case d.file.disabled[rule], d.problemCounts[severity] > maxFindings:
 		return false
-	case o.templated[dottedPath(field)] && rule != RuleUnknownField && rule != ruleUnknownVariable && !isAboutUnknownKey(message):
+	case o.templated[dottedPath(f.Field)] && !holdsForAnyValue:
 		return true // the field's real value is not known
 	}
-	p := problem{o, rule, severity, field, message}
+	p := problem{Finding: f, object: o, rule: rule, severity: severity}
 	if d.problemCounts[severity]++; d.problemCounts[severity] > maxFindings {
-		p = problem{nil, rule, severity, "", fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity)}
+		p = problem{rule: rule, severity: severity, Detail: fmt.Sprintf("the document has more than %d %ss: fix these to see the rest", maxFindings, severity)}
 	}
 	d.problems = append(d.problems, p)
 	return true
@@ -79,23 +90,24 @@ func (d *document) locateProblems() {
 	for _, p := range d.problems {
 		at := root
 		if p.object != nil {
-			at, p = locate(root, p.object.pathPrefix+p.field), excuseIfNotApplied(excuseIfPropagated(p))
+			at, p = locate(root, p.object.pathPrefix+p.Field), excuseIfNotApplied(excuseIfPropagated(p))
 		}
-		d.addFinding(p.object, at, p.rule, p.severity, p.field, p.message)
+		d.addFinding(p.object, at, Finding{Facts: p.Facts, Severity: p.severity, Field: p.Field, Message: p.Message(), Rule: p.rule})
 	}
 }
 
-func (d *document) addFinding(o *Object, at *yaml.Node, rule Rule, severity Severity, field, message string) {
-	line, column := d.lineOffset+max(at.Line, 1), max(at.Column, 1)
-	d.file.addFinding(o, Finding{Line: line, Column: column, Severity: severity, Field: field, Message: message, Rule: rule})
+// addFinding records f at the position of a node.
+func (d *document) addFinding(o *Object, at *yaml.Node, f Finding) {
+	f.Line, f.Column = d.lineOffset+max(at.Line, 1), max(at.Column, 1)
+	d.file.addFinding(o, f)
 }
 
 // addFinding records a finding about the object o. o is nil if the finding is about a whole file or document.
-func (f *file) addFinding(o *Object, finding Finding) {
-	if finding.File = f.name; !f.disabled[finding.Rule] {
-		f.findings = append(f.findings, finding)
+func (f *file) addFinding(o *Object, found Finding) {
+	if found.File = f.name; !f.disabled[found.Rule] {
+		f.findings = append(f.findings, found)
 		if o != nil {
-			o.Findings = append(o.Findings, finding)
+			o.Findings = append(o.Findings, found)
 		}
 	}
 }

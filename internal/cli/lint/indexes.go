@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/graph"
 	"millrace/internal/api/reference"
 	"millrace/internal/api/validation"
@@ -52,14 +53,16 @@ func (c indexChecker) check(name string, at *field.Path) {
 	if !c.values.IsOutOfRange(name) {
 		return
 	}
-	quoted := "$(" + name + "): "
 	problems, known := c.run.document.problems, false
 	for i, p := range problems {
-		if _, fix, found := strings.Cut(p.message, quoted); found && p.object == c.run && strings.HasPrefix(p.field, at.String()) {
-			problems[i].severity, problems[i].message, known = Error, validation.RunWillFail+quoted+fix, true
+		if p.Variable == name && p.object == c.run && strings.HasPrefix(p.Field, at.String()) {
+			problems[i], known = p.confirmed(), true
 		}
 	}
 	if !known {
-		c.run.report(ruleAdmission, Error, c.holder.String(), fmt.Sprint(validation.RunWillFail, quoted, c.values.FixForStaleParam(name)))
+		c.run.reportFinding(ruleAdmission, Error, finding.Finding{
+			Certainty: finding.RunWillFail, Variable: name,
+			Field: c.holder.String(), Detail: fmt.Sprintf("$(%s): %s", name, c.values.FixForStaleParam(name)),
+		})
 	}
 }

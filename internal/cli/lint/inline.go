@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
-	"millrace/internal/api/validation"
 	"millrace/internal/formats/pac"
 )
 
@@ -76,16 +76,28 @@ func IsPipelinesAsCode(run *crds.PipelineRun) bool {
 // definition is inlined and gets that param. Such a definition never reaches admission on its own.
 func excuseIfPropagated(p problem) problem {
 	o := p.object
-	message, isAdmitted := strings.CutPrefix(p.message, validation.RunWillFail)
-	if p.severity != Error || o.inlinedWith == nil && !isAdmitted || o.signature == nil || !strings.Contains(p.message, "non-existent variable") {
+	if p.severity != Error || p.Reason != finding.UndeclaredParam || o.signature == nil {
 		return p
 	}
-	_, name, _, found := reference.Next(p.message)
-	if v, ok := reference.Of("params", name); found && ok && (o.passedParams[v.Name] || o.inlinedWith.hasParam(v.Name)) {
-		p.severity, p.message = Warning, message+" (valid only where Pipelines-as-Code inlines it)"
-		if o.inlinedWith == nil {
-			p.message = message + " (valid only where it is passed)"
-		}
+	isInlined, isAdmitted := o.inlinedWith != nil, p.Certainty == finding.RunWillFail
+	v, isParam := reference.Of("params", p.Variable)
+	isPassed := isParam && (o.passedParams[v.Name] || o.inlinedWith.hasParam(v.Name))
+	switch {
+	case isPassed && isInlined:
+		return p.excused("valid only where Pipelines-as-Code inlines it")
+	case isPassed && isAdmitted:
+		return p.excused("valid only where it is passed")
+	default:
+		return p
 	}
+}
+
+// excused returns the problem as a warning that predicts no failure, and displays the excuse after it.
+func (p problem) excused(excuse string) problem {
+	if p.Certainty == finding.RunWillFail {
+		p.Certainty = finding.NoFailure
+	}
+	p.Detail = fmt.Sprintf("%s (%s)", p.Message(), excuse)
+	p.severity, p.Finding = Warning, p.WithCertainty(finding.NoFailure)
 	return p
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
 
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/test/util/require"
 )
@@ -57,9 +58,10 @@ func TestLintScansYAMLFilesInDirectories(t *testing.T) {
 		require.WriteFile(t, name, text)
 	}
 	want := Report{Objects: 4, Errors: 1, UncheckedTasks: 1, Findings: []Finding{
-		{".tekton/run.yaml", 4, 1, Error, "spec.params", `Task "t" requires the param "near": pass it, or give it a default`, RuleMissingParam},
-		{"run.yaml", 4, 18, Warning, "spec.taskRef.name",
-			`Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`, ruleAmbiguousDefinition},
+		{File: ".tekton/run.yaml", Line: 4, Column: 1, Severity: Error, Field: "spec.params", Rule: RuleMissingParam,
+			Message: `Task "t" requires the param "near": pass it, or give it a default`},
+		{File: "run.yaml", Line: 4, Column: 18, Severity: Warning, Field: "spec.taskRef.name", Rule: ruleAmbiguousDefinition,
+			Message: `Task "t" is defined in .tekton/task.YML and again in other/task.yaml, so its use is not checked`},
 	}}
 	require.Equal(t, check(t, "", ".", "./.tekton/task.YML"), want)
 }
@@ -101,7 +103,7 @@ func TestLintAgreesWithClusterAdmission(t *testing.T) {
 			report := check(t, string(c.Object), "-")
 			rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
 				related := func(path string) bool { return strings.HasPrefix(path, f.Field) || strings.HasPrefix(f.Field, path) }
-				isAdmitted := strings.HasPrefix(f.Message, validation.RunWillFail)
+				isAdmitted := f.Certainty == finding.RunWillFail
 				return f.Severity == Error && !isAdmitted && (c.Verdict == "accept" || len(c.Paths) == 0 || slices.ContainsFunc(c.Paths, related))
 			})
 			if report.Objects != 1 || rejected != (c.Verdict == "refuse") {
@@ -126,9 +128,9 @@ func FuzzCheck(f *testing.F) {
 		f.Add(input)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, finding := range check(t, text, "-").Findings {
-			if finding.Line < 1 || finding.Line > len(text)+2 || finding.Column < 1 || finding.Message == "" {
-				t.Errorf("bad finding: %+v", finding)
+		for _, f := range check(t, text, "-").Findings {
+			if f.Line < 1 || f.Line > len(text)+2 || f.Column < 1 || f.Message == "" {
+				t.Errorf("bad finding: %+v", f)
 			}
 		}
 	})

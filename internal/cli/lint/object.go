@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -20,6 +21,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/conversion"
 	crdfields "millrace/internal/api/fields"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/controller/webhook"
 )
 
@@ -104,7 +106,7 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 		o.report(ruleAdmission, Error, "kind", "Tekton has removed PipelineResources: use a workspace and a task such as git-clone")
 		return
 	case value == nil:
-		o.reportErrors(field.Invalid(field.NewPath("kind"), o.Kind, "not a supported Tekton kind: check its spelling"))
+		o.reportAdmission(finding.Rejections(field.Invalid(field.NewPath("kind"), o.Kind, "not a supported Tekton kind: check its spelling")))
 		return
 	}
 	o.StatusAnnotations, _, _ = unstructured.NestedStringMap(fields, "status", "annotations")
@@ -115,16 +117,16 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 	o.requestedVersions = requestedVersions(fields) // before unknown fields are dropped
 	beta := apiVersion == conversion.V1Beta1 && slices.Contains([]string{crds.KindTask, crds.KindTaskRun, crds.KindPipeline, crds.KindPipelineRun}, o.Kind)
 	shape := crdfields.Check(fields, reflect.TypeOf(value).Elem(), crdfields.Options{V1Beta1: beta, Strict: cfg.Strict, New: true, Limit: maxFindings + 1})
-	o.reportFields(shape)
+	o.reportAdmission(shape.Warnings, shape.Nonportable, shape.Rejected)
 	if len(shape.Mistyped) > 0 {
-		o.reportErrors(slices.Concat(shape.Mistyped, shape.Missing)...)
+		o.reportAdmission(shape.Mistyped, shape.Missing)
 		return
 	}
 	if beta {
 		o.checkBetaTimeout(fields)
 		converted, err := conversion.Convert(fields, conversion.V1)
 		if err != nil {
-			o.reportFieldMessage(Error, err.Error())
+			o.reportConversionError(err)
 			return
 		}
 		apiVersion, fields = conversion.V1, converted
@@ -135,33 +137,17 @@ func (o *Object) admit(apiVersion string, fields map[string]any, cfg Config) {
 		return
 	}
 	errs, warnings := webhook.Admit(schema.FromAPIVersionAndKind(apiVersion, o.Kind), raw, cfg.Admission)
-	errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return isAboutCachePlaceholder(e.Error()) })
-	o.reportErrors(errs...)
-	reported := namesOf(errs, func(e *field.Error) string { return e.Field })
-	o.reportErrors(slices.DeleteFunc(shape.Missing, func(e *field.Error) bool { return reported[e.Field] })...)
-	for _, warning := range warnings {
-		if !isAboutCachePlaceholder(warning) {
-			o.reportFieldMessage(Warning, warning)
-		}
-	}
+	errs, warnings = slices.DeleteFunc(errs, isAboutCachePlaceholder), slices.DeleteFunc(warnings, isAboutCachePlaceholder)
+	rejected := namesOf(errs, func(e finding.Finding) string { return e.Field })
+	missing := slices.DeleteFunc(shape.Missing, func(e finding.Finding) bool { return rejected[e.Field] })
+	o.reportAdmission(errs, missing, warnings)
 	if kjson.Unmarshal(raw, value) == nil { // admission has already reported any decoding error
 		o.Typed = value
-		o.reportErrors(validateMetadata(value)...)
+		o.reportAdmission(finding.Rejections(validateMetadata(value)...))
 		o.digest, o.signature = sha256.Sum256(raw), newSignature(o)
 		o.version, _ = version.ParseGeneric(value.GetLabels()[labelVersion]) // nil on error
 		o.scanVariables(fields)
 	}
-}
-
-func (o *Object) reportFields(shape crdfields.Report) {
-	for _, warning := range shape.Warnings {
-		o.reportFieldMessage(Warning, warning)
-	}
-	for _, text := range shape.Nonportable {
-		path, message, _ := strings.Cut(text, ": ")
-		o.report(RulePortability, Warning, path, message)
-	}
-	o.reportErrors(shape.Rejected...)
 }
 
 func (o *Object) checkBetaTimeout(fields map[string]any) {
@@ -183,21 +169,16 @@ func validateMetadata(meta metav1.Object) field.ErrorList {
 	return errs
 }
 
-func (o *Object) reportErrors(errs ...*field.Error) {
-	for _, err := range errs {
-		message := err.ErrorBody()
-		o.report(admissionRule(err.Field, message), Error, err.Field, message)
+func (o *Object) reportAdmission(lists ...finding.List) {
+	for _, f := range slices.Concat(lists...) {
+		o.reportFinding(admissionRule(f), admissionSeverity(f), f)
 	}
 }
 
-// reportFieldMessage adds a finding for text of the form "FIELD: MESSAGE".
-func (o *Object) reportFieldMessage(severity Severity, text string) {
-	path, message, ok := strings.Cut(text, ": ")
-	if !ok {
-		path, message = "", text
+func (o *Object) reportConversionError(err error) {
+	if invalid, ok := errors.AsType[*conversion.FieldError](err); ok {
+		o.report(ruleAdmission, Error, invalid.Field, invalid.Detail)
+	} else {
+		o.report(ruleAdmission, Error, "", err.Error())
 	}
-	if severity == Warning {
-		severity = severityOfWarning(message)
-	}
-	o.report(admissionRule(path, message), severity, path, message)
 }

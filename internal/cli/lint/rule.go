@@ -5,7 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"millrace/internal/api/validation"
+	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/base/collect"
 )
 
@@ -50,24 +51,26 @@ func allRules() []Rule {
 	}
 }
 
-// admissionRule classifies one of admission's errors or warnings, which have only a field and a text.
-func admissionRule(path, message string) Rule {
+// admissionRule returns the rule under which lint reports one of admission's errors or warnings.
+func admissionRule(f finding.Finding) Rule {
 	switch {
-	case strings.Contains(path, "annotations[millrace.dev/"), isAboutUnknownKey(message):
+	case f.Reason == finding.Nonportable:
+		return RulePortability
+	case isAboutUnknownKey(f), strings.Contains(f.Field, "annotations["+crds.KeyPrefix):
 		return ruleAnnotation
-	case strings.Contains(message, `unknown field "`):
+	case f.Reason == finding.UnknownField:
 		return RuleUnknownField
-	case strings.Contains(message, "in a script allows command injection"):
+	case f.Reason == finding.ScriptInjection:
 		return ruleScriptInjection
-	case strings.Contains(message, "deprecated syntax"), strings.Contains(message, "does not exist in v1"):
+	case f.Reason == finding.Deprecated:
 		return ruleDeprecated
 	default:
 		return ruleAdmission
 	}
 }
 
-func isAboutUnknownKey(message string) bool {
-	return strings.Contains(message, validation.UnknownAnnotation) || strings.Contains(message, validation.UnknownLabel)
+func isAboutUnknownKey(f finding.Finding) bool {
+	return f.Reason == finding.UnknownAnnotation || f.Reason == finding.UnknownLabel
 }
 
 // ParseRules parses the values of --disable.

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -54,5 +55,36 @@ func TestLintWarnsAboutOptionalFeaturesUnlessTheyAreEnabled(t *testing.T) {
 	cfg.Admission.Alpha = true
 	if report, err := Check([]string{"-"}, strings.NewReader(input), cfg); err != nil || len(report.Findings) != 0 {
 		t.Errorf("with the settings: %v, %v", report.Findings, err)
+	}
+}
+
+func TestUserTextDoesNotChangeTheRuleOrSeverity(t *testing.T) {
+	const task = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: %s}`
+	for _, phrase := range []string{
+		"find deprecated syntax", "does not exist in v1", "unknown annotation", "unknown label",
+		"in a script allows command injection", "x is dropped, and kubectl rejects it", "the run will fail: x",
+	} {
+		for _, c := range []struct {
+			spec     string
+			rule     Rule
+			severity Severity
+		}{
+			{spec: `{steps: [{name: "PHRASE", image: i}]}`, rule: ruleAdmission, severity: Error},
+			{spec: `{steps: [{image: i, args: ["$(workspaces.w.PHRASE)"]}]}`, rule: ruleAdmission, severity: Warning},
+			{spec: `{steps: [{image: i, "PHRASE": x}]}`, rule: RuleUnknownField, severity: Error},
+		} {
+			input := fmt.Sprintf(task, strings.Replace(c.spec, "PHRASE", phrase, 1))
+			if got := check(t, input, "-").Findings; len(got) != 1 || got[0].Rule != c.rule || got[0].Severity != c.severity {
+				t.Errorf("%s: got %v, want one %s of the rule %s", input, got, c.severity, c.rule)
+			}
+		}
+	}
+}
+
+func TestDisablingDeprecatedKeepsTheErrorOfAStepNamedAfterIt(t *testing.T) {
+	const input = `{apiVersion: tekton.dev/v1, kind: Task, metadata: {name: t}, spec: {steps: [{name: find deprecated syntax, image: i}]}}`
+	report, err := Check([]string{"-"}, strings.NewReader(input), Config{Disabled: map[Rule]bool{ruleDeprecated: true}})
+	if err != nil || report.Errors != 1 {
+		t.Errorf("got %v and %v, want the error about the step's name", report.Findings, err)
 	}
 }

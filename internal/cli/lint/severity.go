@@ -8,26 +8,34 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
-	crdfields "millrace/internal/api/fields"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/formats/pac"
 )
 
-// This file decides which of admission's warnings are errors.
+// This file decides which of admission's findings are errors.
 
-// severityOfWarning returns Error if a warning of admission says that the run will fail, or that kubectl rejects the object.
-func severityOfWarning(message string) Severity {
-	if strings.HasPrefix(message, validation.RunWillFail) || strings.Contains(message, crdfields.RejectedByKubectl) {
+// admissionSeverity returns Error if the object is certain to be rejected, at least by kubectl, or to fail its runs.
+func admissionSeverity(f finding.Finding) Severity {
+	switch f.Certainty {
+	case finding.Rejected, finding.RejectedByKubectl, finding.RunWillFail:
 		return Error
+	default:
+		return Warning
 	}
-	return Warning
+}
+
+// confirmed returns the problem as an error that fails every run.
+func (p problem) confirmed() problem {
+	p.severity, p.Finding = Error, p.WithCertainty(finding.RunWillFail)
+	return p
 }
 
 // confirmFailures turns the warnings about the params that always fail a Task or StepAction into errors. at is the task or step that passes params.
 func (u *use) confirmFailures(params crds.Params, at *field.Path) {
 	problems := u.referrer.document.problems
 	isUncertain := func(p problem) bool {
-		return p.object == u.referrer && strings.HasPrefix(p.message, validation.FailsIfUsed)
+		return p.object == u.referrer && p.Certainty == finding.FailsIfUsed
 	}
 	if u.guessed || !slices.ContainsFunc(problems, isUncertain) {
 		return
@@ -45,8 +53,8 @@ func (u *use) confirmFailures(params crds.Params, at *field.Path) {
 		fields[at.Child("params").Index(i).Child("value").String()] = used[param.Name]
 	}
 	for i, p := range problems {
-		if isUncertain(p) && fields[p.field] {
-			problems[i].severity, problems[i].message = Error, validation.RunWillFail+strings.TrimPrefix(p.message, validation.FailsIfUsed)
+		if isUncertain(p) && fields[p.Field] {
+			problems[i] = p.confirmed()
 		}
 	}
 }
@@ -55,14 +63,13 @@ func (u *use) confirmFailures(params crds.Params, at *field.Path) {
 func excuseIfNotApplied(p problem) problem {
 	o := p.object
 	switch {
-	case !strings.Contains(p.message, crdfields.RejectedByKubectl):
-		if o.isReadByPipelinesAsCode() && strings.Contains(p.message, crdfields.ParamWithoutValue) { // that tool reads a blank value as ""
-			p.severity = Warning
-		}
+	case p.Reason == finding.ParamWithoutValue && o.isReadByPipelinesAsCode(): // that tool reads a blank value as ""
+		p.severity = Warning
+	case p.Certainty != finding.RejectedByKubectl:
 	case o.isReadByPipelinesAsCode(), o.templated != nil, o.document.file.resolved:
 		p.severity = Warning
 	default:
-		p.message = strings.Replace(p.message, crdfields.RejectedByKubectl, "", 1)
+		p.Finding = p.WithCertainty(finding.Rejected)
 	}
 	return p
 }

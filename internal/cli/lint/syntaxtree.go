@@ -27,7 +27,7 @@ func (d *document) checkSyntaxTree(o *Object) {
 	lines, found := strings.Split(string(d.text), "\n"), 0
 	warn := func(at *yaml.Node, rule Rule, message string) {
 		if found++; found <= maxFindings {
-			d.addFinding(o, at, rule, Warning, "", message)
+			d.addFinding(o, at, Finding{Rule: rule, Severity: Warning, Message: message})
 		}
 	}
 	var visit func(n *yaml.Node)

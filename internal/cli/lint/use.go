@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/variables"
 )
@@ -16,6 +17,7 @@ type use struct {
 	*signature
 
 	referrer, definition *Object
+	embedded             bool         // the definition is a spec within the referrer
 	guessed              bool         // other definitions of the name are equally near
 	optional             bool         // the run may succeed without the task or step that has the reference
 	propagated           *propagation // not nil if the definition is a Task that is inlined
@@ -24,11 +26,14 @@ type use struct {
 // reportf returns the result of Object.report. A guess never causes an error, because the cluster may
 // have one of the other definitions.
 func (u *use) reportf(rule Rule, severity Severity, at *field.Path, format string, args ...any) bool {
-	message := fmt.Sprintf(format, args...)
+	return u.report(rule, severity, finding.Finding{Field: at.String(), Detail: fmt.Sprintf(format, args...)})
+}
+
+func (u *use) report(rule Rule, severity Severity, f finding.Finding) bool {
 	if u.guessed {
-		severity, message = Warning, fmt.Sprintf("%s (assuming the definition in %s)", message, u.definition.document)
+		severity, f.Detail = Warning, fmt.Sprintf("%s (assuming the definition in %s)", f.Detail, u.definition.document)
 	}
-	return u.referrer.report(rule, severity, at.String(), message)
+	return u.referrer.reportFinding(rule, severity, f)
 }
 
 func (u *use) errorf(rule Rule, at *field.Path, format string, args ...any) bool {
@@ -37,10 +42,14 @@ func (u *use) errorf(rule Rule, at *field.Path, format string, args ...any) bool
 
 // failsIfRunf reports a mistake that a cluster finds only when it starts the task.
 func (u *use) failsIfRunf(rule Rule, at *field.Path, format string, args ...any) bool {
+	return u.failsIfRun(rule, finding.Finding{Field: at.String(), Detail: fmt.Sprintf(format, args...)})
+}
+
+func (u *use) failsIfRun(rule Rule, f finding.Finding) bool {
 	if u.optional {
-		return u.reportf(rule, Warning, at, "the task fails if it runs: "+format, args...)
+		return u.report(rule, Warning, f.WithCertainty(finding.TaskFailsIfRun))
 	}
-	return u.errorf(rule, at, format, args...)
+	return u.report(rule, Error, f)
 }
 
 // paramErrorf reports a wrong param. A PipelineRun checks the params of its Tasks before it starts, but no others.
@@ -120,8 +129,14 @@ func checkEmbeddedParams(o *Object, declared crds.ParamSpecs, params crds.Params
 
 func (u *use) checkRequiredWorkspaces(bound map[string]bool, at *field.Path) {
 	for _, name := range u.requiredWorkspaces {
-		if !bound[name] && !u.propagated.hasWorkspace(name) &&
-			!u.failsIfRunf(RuleWorkspace, at.Child("workspaces"), "%s requires the workspace %q: bind it", u.title, name) {
+		if bound[name] || u.propagated.hasWorkspace(name) {
+			continue
+		}
+		f := finding.Finding{Field: at.Child("workspaces").String(), Detail: fmt.Sprintf("%s requires the workspace %q: bind it", u.title, name)}
+		if u.embedded { // an embedded task inherits the run's workspaces
+			f.Workspace = name
+		}
+		if !u.failsIfRun(RuleWorkspace, f) {
 			break
 		}
 	}

@@ -11,11 +11,11 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	strictjson "sigs.k8s.io/json"
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/resolution"
@@ -48,7 +48,7 @@ func (c *checker) checkObjects(ctx context.Context) {
 
 func checkObjectsOfKind[T any](
 	ctx context.Context, c *checker, path string, setDefaults func(defaulting.Defaults, *T),
-	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validate func(*T, validation.Options) (errs, warnings finding.List),
 ) {
 	forEachObject(ctx, c, "/apis/tekton.dev/"+path, "", func(object *unstructured.Unstructured) {
 		by, _, _ := unstructured.NestedString(object.Object, "spec", "managedBy")
@@ -84,7 +84,7 @@ func checkObjectsOfKind[T any](
 		options.IgnoreInvalidAnnotations = validation.InFlight(object) // skip a child run's annotations, which Tekton copies from its PipelineRun
 		errs, _ := validate(typed, options)                            // validation warnings are not reported: Tekton cannot run such input either
 		for _, err := range errs {
-			c.report.add(subject.failure, subject.name, err.Error(), "change the field as the message describes, or delete the object if it is unused")
+			c.report.add(subject.failure, subject.name, err.String(), "change the field as the message describes, or delete the object if it is unused")
 		}
 	})
 }

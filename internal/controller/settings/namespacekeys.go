@@ -58,7 +58,7 @@ func checkAnnotation(name, value string) string {
 	// A stored object only gets a warning about these values.
 	if name == crds.AnnotationKeepFailedLog || name == crds.AnnotationStepFailureReason || name == crds.AnnotationCacheRepository {
 		_, warnings := validation.Task(&crds.Task{Annotations: annotations}, validation.Options{Stored: true})
-		return strings.Join(warnings, "; ")
+		return strings.Join(warnings.Strings(), "; ")
 	}
 	return ""
 }

@@ -11,9 +11,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/formats/velero"
 )
@@ -35,9 +35,9 @@ type admissionRequest struct {
 // An admissionResult is the webhook's answer to a request. The zero value allows the request.
 type admissionResult struct {
 	patch         []patchOperation
-	errs          field.ErrorList
+	errs          finding.List
 	failureStatus *metav1.Status // a rejection that is not about a field
-	warnings      []string
+	warnings      finding.List
 }
 
 // handleAdmission responds to an AdmissionReview. Any error is an *httpError.
@@ -74,13 +74,13 @@ func parseRequest(r *admissionv1.AdmissionRequest) (req admissionRequest, needsA
 func buildResponse(r *admissionv1.AdmissionRequest, d admissionResult) *admissionv1.AdmissionResponse {
 	out := &admissionv1.AdmissionResponse{UID: r.UID, Allowed: true}
 	for _, w := range d.warnings {
-		out.Warnings = append(out.Warnings, truncateWarning(w))
+		out.Warnings = append(out.Warnings, truncateWarning(w.String()))
 	}
 	switch {
 	case d.failureStatus != nil:
 		out.Allowed, out.Result = false, d.failureStatus
 	case len(d.errs) > 0:
-		invalid := apierrors.NewInvalid(schema.GroupKind{Group: r.Kind.Group, Kind: r.Kind.Kind}, r.Name, d.errs)
+		invalid := apierrors.NewInvalid(schema.GroupKind{Group: r.Kind.Group, Kind: r.Kind.Kind}, r.Name, d.errs.FieldErrors())
 		out.Allowed, out.Result = false, &invalid.ErrStatus
 	case len(d.patch) > 0:
 		kind := admissionv1.PatchTypeJSONPatch

@@ -5,16 +5,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 )
 
 // Admit defaults and validates the JSON of a new object as the two webhooks do, without a
 // server. The caller must first convert a v1beta1 Task, Pipeline, TaskRun or PipelineRun to v1.
-func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (errs field.ErrorList, warnings []string) {
+func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (errs, warnings finding.List) {
 	k, err := newKindTable().find(kind)
 	if err != nil {
-		return field.ErrorList{field.Invalid(field.NewPath("kind"), kind.Kind,
-			"no such kind in "+kind.GroupVersion().String()+": check kind and apiVersion")}, nil
+		return finding.Rejections(field.Invalid(field.NewPath("kind"), kind.Kind,
+			"no such kind in "+kind.GroupVersion().String()+": check kind and apiVersion")), nil
 	}
 	// Validate first, and skip the slow defaulting if that passes. Defaults never invalidate an
 	// object.
@@ -32,7 +33,7 @@ func Admit(kind schema.GroupVersionKind, object []byte, o validation.Options) (e
 			object, err = defaults.Apply(object)
 		}
 		if err != nil {
-			return field.ErrorList{field.InternalError(field.NewPath("spec"), err)}, nil
+			return finding.Rejections(field.InternalError(field.NewPath("spec"), err)), nil
 		}
 	}
 	d = k.validate(admissionRequest{kind: kind, object: object}, o)

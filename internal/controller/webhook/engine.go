@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 )
 
 // setEngine records whether Millrace or Tekton executes a new run. For Millrace, it adds the label crds.LabelEngine.
@@ -28,7 +29,7 @@ func setEngine(req admissionRequest, millrace bool) admissionResult {
 		return admissionResult{patch: []patchOperation{{"add", path, crds.EngineMillrace}}}
 	case labelled:
 		warning := fmt.Sprintf("removed the label %s, because the namespace does not have it; only a namespace's label selects Millrace", crds.LabelEngine)
-		return admissionResult{patch: []patchOperation{{Op: "remove", Path: path}}, warnings: []string{warning}}
+		return admissionResult{patch: []patchOperation{{Op: "remove", Path: path}}, warnings: finding.List{{Detail: warning}}}
 	default:
 		return admissionResult{}
 	}

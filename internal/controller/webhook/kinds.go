@@ -17,6 +17,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/conversion"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/base/fastjson"
 )
@@ -77,7 +78,7 @@ func defaultPipelineRun(d defaulting.Defaults, run *crds.PipelineRun) {
 // newKindHandler builds a kindHandler from a kind's defaulting and validation functions.
 func newKindHandler[T any](
 	setDefaults func(defaulting.Defaults, *T),
-	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validate func(*T, validation.Options) (errs, warnings finding.List),
 	validateUpdate func(current, old *T, o validation.Options) field.ErrorList,
 	versions ...string,
 ) kindHandler {
@@ -91,7 +92,7 @@ func newRunHandler[T any, P interface {
 	metav1.Object
 }](
 	setDefaults func(defaulting.Defaults, *T),
-	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validate func(*T, validation.Options) (errs, warnings finding.List),
 	validateUpdate func(current, old *T, o validation.Options) field.ErrorList,
 	versions ...string,
 ) kindHandler {
@@ -109,7 +110,7 @@ func newRunHandler[T any, P interface {
 // buildKindHandler wraps typed functions for T in a kindHandler, which works on raw JSON.
 func buildKindHandler[T any](
 	setDefaults func(admissionRequest, defaulting.Defaults, *T),
-	validate func(*T, validation.Options) (field.ErrorList, []string),
+	validate func(*T, validation.Options) (errs, warnings finding.List),
 	validateUpdate func(current, old *T, o validation.Options) field.ErrorList,
 	versions []string,
 ) kindHandler {
@@ -145,13 +146,13 @@ func buildKindHandler[T any](
 			}
 			object, err := decodeObject[T](current.raw)
 			if err != nil {
-				return admissionResult{errs: append(current.Rejected, toFieldError(err))}
+				return admissionResult{errs: append(current.Rejected, decodingFinding(err))}
 			}
 			d.errs, d.warnings = validate(object, req.optionsFor(object, o))
 			d.errs = slices.Concat(current.Rejected, conversion.Removed(current.raw), d.errs)
 			d.warnings = slices.Concat(current.Warnings, d.warnings, conversion.WithoutEffect(current.raw))
 			if req.isNamedAfterSpec() {
-				d.warnings = append([]string{validation.UnmutatedWarning}, d.warnings...)
+				d.warnings = append(finding.List{{Detail: validation.UnmutatedWarning}}, d.warnings...)
 			}
 			if !req.isUpdate {
 				return d
@@ -165,7 +166,7 @@ func buildKindHandler[T any](
 				d.existingErrorsToWarnings(append(errs, conversion.Removed(req.oldObject)...))
 			}
 			if validateUpdate != nil {
-				d.errs = append(d.errs, validateUpdate(object, old, o)...)
+				d.errs = append(d.errs, finding.Rejections(validateUpdate(object, old, o)...)...)
 			}
 			return d
 		},
@@ -217,28 +218,28 @@ func countJSONValues(raw []byte) int {
 }
 
 // existingErrorsToWarnings turns errors that predate an update into warnings.
-func (d *admissionResult) existingErrorsToWarnings(oldObjectErrs field.ErrorList) {
+func (d *admissionResult) existingErrorsToWarnings(oldObjectErrs finding.List) {
 	existing := map[string]int{}
 	for _, e := range oldObjectErrs {
 		existing[identify(e)]++
 	}
-	d.errs = slices.DeleteFunc(d.errs, func(e *field.Error) bool {
+	d.errs = slices.DeleteFunc(d.errs, func(e finding.Finding) bool {
 		id := identify(e)
 		if existing[id] == 0 {
 			return false
 		}
 		existing[id]--
-		d.warnings = append(d.warnings, "already invalid before this update: "+e.Error())
+		d.warnings = append(d.warnings, finding.Finding{Detail: "already invalid before this update: " + e.String()})
 		return true
 	})
 }
 
 // identify returns the text by which an error is recognised after an update. An embedded task keeps its metadata if it moves in its list.
-func identify(e *field.Error) string {
+func identify(e finding.Finding) string {
 	if _, key, embedded := strings.Cut(e.Field, ".metadata."); embedded {
-		return key + ": " + e.ErrorBody()
+		return key + ": " + e.Message()
 	}
-	return e.Error()
+	return e.String()
 }
 
 func (t kindTable) find(gvk schema.GroupVersionKind) (kindHandler, error) {
@@ -273,10 +274,11 @@ func (t kindTable) validate(req admissionRequest, o validation.Options) admissio
 	return k.validate(req, o)
 }
 
-func toFieldError(err error) *field.Error {
+// decodingFinding reports an object that cannot be decoded or converted.
+func decodingFinding(err error) finding.Finding {
 	if typeErr := (*json.UnmarshalTypeError)(nil); errors.As(err, &typeErr) && typeErr.Field != "" {
 		parts := strings.Split(typeErr.Field, ".")
-		return field.TypeInvalid(field.NewPath(parts[0], parts[1:]...), typeErr.Value, "must be "+typeErr.Type.String())
+		return finding.Rejection(finding.Facts{}, field.TypeInvalid(field.NewPath(parts[0], parts[1:]...), typeErr.Value, "must be "+typeErr.Type.String()))
 	}
-	return field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error())
+	return finding.Rejection(finding.Facts{}, field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error()))
 }

@@ -4,27 +4,27 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/variables"
 )
 
-func validateTaskRun(run *crds.TaskRun, o validation.Options) (field.ErrorList, []string) {
+func validateTaskRun(run *crds.TaskRun, o validation.Options) (finding.List, finding.List) {
 	copied := *run
-	return validateIgnoringResultText(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.TaskRun(&copied, o) })
+	return validateIgnoringResultText(&copied.ObjectMeta, &copied.Spec, func() (finding.List, finding.List) { return validation.TaskRun(&copied, o) })
 }
 
-func validatePipelineRun(run *crds.PipelineRun, o validation.Options) (field.ErrorList, []string) {
+func validatePipelineRun(run *crds.PipelineRun, o validation.Options) (finding.List, finding.List) {
 	copied := *run
-	return validateIgnoringResultText(&copied.ObjectMeta, &copied.Spec, func() (field.ErrorList, []string) { return validation.PipelineRun(&copied, o) })
+	return validateIgnoringResultText(&copied.ObjectMeta, &copied.Spec, func() (finding.List, finding.List) { return validation.PipelineRun(&copied, o) })
 }
 
 // validateIgnoringResultText validates a run whose spec may contain text from task results. Such
 // text is never expanded, so errors about a "$(...)" inside it are dropped. To find them, it marks
 // the text in *spec and calls validate again, so validate must read *spec.
-func validateIgnoringResultText[S any](meta *metav1.ObjectMeta, spec *S, validate func() (field.ErrorList, []string)) (field.ErrorList, []string) {
+func validateIgnoringResultText[S any](meta *metav1.ObjectMeta, spec *S, validate func() (finding.List, finding.List)) (finding.List, finding.List) {
 	errs, warnings := validate()
 	if len(errs) == 0 || meta.Annotations[variables.LiteralsAnnotation] == "" {
 		return errs, warnings
@@ -34,7 +34,7 @@ func validateIgnoringResultText[S any](meta *metav1.ObjectMeta, spec *S, validat
 		return errs, warnings
 	}
 	remaining, _ := validate()
-	return slices.DeleteFunc(errs, func(e *field.Error) bool {
-		return !slices.ContainsFunc(remaining, func(r *field.Error) bool { return r.Field == e.Field })
+	return slices.DeleteFunc(errs, func(e finding.Finding) bool {
+		return !slices.ContainsFunc(remaining, func(r finding.Finding) bool { return r.Field == e.Field })
 	}), warnings
 }

@@ -51,7 +51,7 @@ func normalize[T any](raw []byte, o fields.Options) normalizedObject {
 	}
 	if o.V1Beta1 {
 		if object, err = conversion.Convert(object, conversion.V1); err != nil {
-			report.Rejected = append(report.Rejected, toFieldError(err))
+			report.Rejected = append(report.Rejected, decodingFinding(err))
 			return normalizedObject{report, raw}
 		}
 	}

@@ -5,14 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/validation"
 )
 
@@ -54,8 +53,8 @@ func (s *Scope) validateDefinition(kind, resolver string, definition any, suppli
 	if s.Rules == nil {
 		return nil
 	}
-	errs, warnings := validateAsStored(definition, *s.Rules)
-	warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, validation.UnknownAnnotation) })
+	errs, allWarnings := validateAsStored(definition, *s.Rules)
+	warnings := allWarnings.WithReason(finding.UnknownAnnotation).Strings()
 	if len(errs) > 0 {
 		lenient := *s.Rules
 		lenient.Remote, lenient.Supplied = true, supplied
@@ -73,7 +72,7 @@ func (s *Scope) validateDefinition(kind, resolver string, definition any, suppli
 }
 
 // validateAsStored validates a definition as if it were stored in the cluster. Like Tekton, it does not check the name.
-func validateAsStored(definition any, rules validation.Options) (field.ErrorList, []string) {
+func validateAsStored(definition any, rules validation.Options) (errs, warnings finding.List) {
 	switch d := definition.(type) {
 	case *crds.Task:
 		return validation.Task(&crds.Task{ObjectMeta: metadataForValidation(d), Spec: d.Spec}, rules)

@@ -72,7 +72,7 @@ func toCurrentVersion(raw []byte, t reflect.Type, kind, version string) (current
 	}
 	if isCurrent {
 		current, err = json.Marshal(tree)
-		return current, report.Warnings, err
+		return current, report.Warnings.Strings(), err
 	}
 	if tree["metadata"] == nil {
 		tree["metadata"] = map[string]any{}
@@ -81,7 +81,7 @@ func toCurrentVersion(raw []byte, t reflect.Type, kind, version string) (current
 		return nil, nil, err
 	}
 	current, err = json.Marshal(tree)
-	return current, append(report.Warnings, conversion.WithoutEffect(current)...), err
+	return current, append(report.Warnings, conversion.WithoutEffect(current)...).Strings(), err
 }
 
 // checkKind verifies that the document has the expected kind, and returns its API version.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"millrace/crds"
+	"millrace/internal/api/fields/finding"
 	"millrace/internal/api/reference"
-	"millrace/internal/api/validation"
 	"millrace/internal/cli/cmd/run/definitions"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
@@ -76,27 +76,33 @@ var runInput = regexp.MustCompile(`^spec\.((params|workspaces)|(pipeline|task)Sp
 // isCheckedByNew reports whether New reports a finding itself, once it has applied -p and -w: a run's missing params and workspaces,
 // and definitions that are not local. For an embedded spec, these are admission's warnings.
 func isCheckedByNew(f lint.Finding) bool {
-	isAdmitted := f.Severity == lint.Warning || strings.HasPrefix(f.Message, validation.RunWillFail)
-	return f.Rule == lint.RuleMissingDefinition ||
-		runInput.MatchString(f.Field) && (f.Rule == lint.RuleMissingParam || f.Rule == lint.RuleWorkspace || isAdmitted)
+	isAdmitted := f.Severity == lint.Warning || f.Certainty == finding.RunWillFail
+	isAboutInput := f.Rule == lint.RuleMissingParam || f.Rule == lint.RuleWorkspace || isAdmitted
+	return f.Rule == lint.RuleMissingDefinition || isAboutInput && runInput.MatchString(f.Field)
 }
 
 // mayFix reports whether f predicts a failure for a param or workspace that -p or -w sets.
 func (a Arguments) mayFix(f lint.Finding) bool {
-	isEmbeddedWorkspace := f.Rule == lint.RuleWorkspace && strings.HasPrefix(f.Message, `task "`)
-	if !strings.HasPrefix(f.Message, validation.RunWillFail) && !isEmbeddedWorkspace {
+	lacksWorkspace := f.Rule == lint.RuleWorkspace && f.Severity == lint.Error
+	if f.Certainty != finding.RunWillFail && !lacksWorkspace {
 		return false
 	}
-	_, name, _, found := reference.Next(f.Message)
-	param, isParam := reference.Of("params", name)
-	setsParam := func(flag string) bool {
+	return a.setsParamOf(f.Variable) || a.bindsWorkspace(f.Workspace)
+}
+
+// setsParamOf reports whether -p sets the param that a variable refers to, or one of its keys.
+func (a Arguments) setsParamOf(variable string) bool {
+	param, isParam := reference.Of("params", variable)
+	return isParam && slices.ContainsFunc(a.Params, func(flag string) bool {
 		return strings.HasPrefix(flag, param.Name+"=") || strings.HasPrefix(flag, param.Name+".")
-	}
-	setsWorkspace := func(flag string) bool {
+	})
+}
+
+func (a Arguments) bindsWorkspace(name string) bool {
+	return name != "" && slices.ContainsFunc(a.Workspaces, func(flag string) bool {
 		workspace, _, _ := strings.Cut(flag, "=")
-		return strings.Contains(f.Message, fmt.Sprintf(" workspace %q", workspace))
-	}
-	return found && isParam && slices.ContainsFunc(a.Params, setsParam) || slices.ContainsFunc(a.Workspaces, setsWorkspace)
+		return workspace == name
+	})
 }
 
 // assumesDefaultTimeout reports whether f may compare a timeout with the default of timeouts.pipeline, which the cluster may have changed.
