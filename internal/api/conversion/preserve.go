@@ -102,7 +102,8 @@ func diffValues(got, want any, path []any, diffs *[]fieldDiff) {
 func elementSelector(name string, i, length int, gotIndex, wantIndex map[string]int) any {
 	before, ok := gotIndex[name]
 	after, inWant := wantIndex[name]
-	if ok && inWant && before == i && after == i {
+	keepsIndex := before == i && after == i
+	if ok && inWant && keepsIndex {
 		return map[string]any{"name": name}
 	}
 	return map[string]any{"index": int64(i), "of": int64(length)}
@@ -171,7 +172,8 @@ func (c fieldDiff) isSafeToRestore() bool {
 		return hasOnlyKeys(c.RoundTripped, "annotations") && hasOnlyKeys(c.Original, "annotations") &&
 			isStringMapOrNil(c.Original["annotations"]) && hasNoReservedAnnotations(annotations)
 	default:
-		return len(c.Path) == 2 && c.Path[1] == "annotations" && isStringMapOrNil(c.Original) && hasNoReservedAnnotations(c.Original)
+		isAnnotations := len(c.Path) == 2 && c.Path[1] == "annotations"
+		return isAnnotations && isStringMapOrNil(c.Original) && hasNoReservedAnnotations(c.Original)
 	}
 }
 
@@ -231,7 +233,8 @@ func (f pathResolver) elementIndex(list []any, step any) (i int, ok bool) {
 	name, named := selector["name"].(string)
 	if !named {
 		i, ok := selector["index"].(int64)
-		return int(i), ok && equalJSON(selector["of"], int64(len(list))) && i >= 0 && i < int64(len(list))
+		isInRange := i >= 0 && i < int64(len(list))
+		return int(i), ok && equalJSON(selector["of"], int64(len(list))) && isInRange
 	}
 	if len(list) == 0 {
 		return 0, false

@@ -68,7 +68,10 @@ func warningsAbout(c fieldDiff) (warnings finding.List) {
 // overridesParams reports whether c is a reference that has params beside the v1beta1 field resource or bundle, which replaces them.
 func overridesParams(c fieldDiff) bool {
 	bundle, _ := c.Original["bundle"].(string)
-	if last := c.Path[len(c.Path)-1]; last != "taskRef" && last != "pipelineRef" && last != "ref" || c.Original["resource"] == nil && bundle == "" {
+	last := c.Path[len(c.Path)-1]
+	isReference := last == "taskRef" || last == "pipelineRef" || last == "ref"
+	hasV1Beta1Field := c.Original["resource"] != nil || bundle != ""
+	if !isReference || !hasV1Beta1Field {
 		return false
 	}
 	// The converted reference always has params. They appear in RoundTripped alone only if the user wrote none.
@@ -106,7 +109,8 @@ func losesTimeout(c fieldDiff) bool {
 	for name, value := range c.Original {
 		written, err := time.ParseDuration(fmt.Sprint(value))
 		converted, convertedErr := time.ParseDuration(fmt.Sprint(c.RoundTripped[name]))
-		if value != nil && (err != nil || convertedErr != nil || written != converted) {
+		isKept := err == nil && convertedErr == nil && written == converted
+		if value != nil && !isKept {
 			return true
 		}
 	}

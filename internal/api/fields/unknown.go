@@ -96,7 +96,8 @@ func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advic
 		}
 	}
 	if _, ok := structInfoFor(t, !c.V1Beta1).jsonFields[name]; ok {
-		if !c.V1Beta1 && t.Name() == "PipelineRunSpec" && (name == "serviceAccountName" || name == "podTemplate") {
+		movedToTemplate := t.Name() == "PipelineRunSpec" && (name == "serviceAccountName" || name == "podTemplate")
+		if !c.V1Beta1 && movedToTemplate {
 			return "in v1, it belongs under taskRunTemplate", false
 		}
 		if !c.V1Beta1 && name == "resources" && slices.Contains([]string{"Step", "StepTemplate", "Sidecar"}, t.Name()) {

@@ -94,6 +94,8 @@ func (c *fieldChecker) rejectResourceOrdering(value any, fldPath *field.Path) {
 
 // isEmpty reports whether a JSON value is null, "" or [].
 func isEmpty(value any) bool {
-	list, isList := value.([]any)
-	return value == nil || value == "" || isList && len(list) == 0
+	if list, isList := value.([]any); isList {
+		return len(list) == 0
+	}
+	return value == nil || value == ""
 }

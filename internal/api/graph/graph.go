@@ -153,7 +153,8 @@ func (l *graphBuilder) addTaskDependencies(i int, fldPath *field.Path) {
 			} else {
 				t.Refs = append(t.Refs, r)
 			}
-			if r.Task == "" || r.Kind == reference.State || r.Kind == reference.MatrixLength && l.hasStaticMatrix(r.Task) {
+			isKnownInAdvance := r.Kind == reference.MatrixLength && l.hasStaticMatrix(r.Task)
+			if r.Task == "" || r.Kind == reference.State || isKnownInAdvance {
 				return
 			}
 			if f, ok := l.addDependency(i, r.Task); !ok {
@@ -170,8 +171,9 @@ func (l *graphBuilder) addTaskDependencies(i int, fldPath *field.Path) {
 func (l *graphBuilder) addDependency(i int, name string) (f Fault, ok bool) {
 	t := &l.Nodes[i]
 	other, exists := l.byName[name]
+	isInvalid := !exists || other == i || l.Nodes[other].Final
 	switch {
-	case len(l.errs) >= maxDependencyErrors && (!exists || other == i || l.Nodes[other].Final):
+	case isInvalid && len(l.errs) >= maxDependencyErrors:
 		return f, false // the error list is full, so do not format a message
 	case !exists:
 		detail := fmt.Sprintf("task %q depends on %q, which is not in this pipeline: add that task, or correct the name", t.Name, name)

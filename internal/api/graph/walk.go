@@ -36,7 +36,8 @@ type Text struct {
 // It is for the texts of [TextsOutsideSpec].
 func (t Text) ChecksIndexEarly(inFinally bool) bool {
 	isInclude := t.Place == Matrix && strings.Contains(t.At.String(), "matrix.include")
-	return t.Place != DisplayName && !isInclude && (t.Place != SubPath || !inFinally)
+	isFinallySubPath := t.Place == SubPath && inFinally
+	return t.Place != DisplayName && !isInclude && !isFinallySubPath
 }
 
 // Texts calls found for each string of a task that may contain variables, in a stable order. It

@@ -116,8 +116,10 @@ func isSimpleName(name string) bool {
 
 // IsStepResult reports whether a name starts with steps.STEP.results.RESULT.
 func IsStepResult(name string) bool {
-	step, result, ok := strings.Cut(strings.TrimPrefix(name, "steps."), ".results.")
-	return ok && strings.HasPrefix(name, "steps.") && step != "" && result != "" && !strings.ContainsAny(name, " \n\t'\"$")
+	rest, isOfStep := strings.CutPrefix(name, "steps.")
+	step, result, _ := strings.Cut(rest, ".results.")
+	hasBothNames := step != "" && result != ""
+	return isOfStep && hasBothNames && !strings.ContainsAny(name, " \n\t'\"$")
 }
 
 var stepArtifactPattern = regexp.MustCompile(`^steps\.[\w-]+\.(?:in|out)puts\.`)
@@ -136,5 +138,7 @@ func IsArtifact(name string) bool {
 	scope, rest, _ := strings.Cut(name, ".")
 	_, rest, _ = strings.Cut(rest, ".")
 	direction, _, _ := strings.Cut(rest, ".")
-	return (scope == "steps" || scope == "tasks") && (direction == "inputs" || direction == "outputs")
+	hasScope := scope == "steps" || scope == "tasks"
+	hasDirection := direction == "inputs" || direction == "outputs"
+	return hasScope && hasDirection
 }

@@ -72,8 +72,9 @@ func isOptional(t crds.PipelineTask) bool {
 	mayBeEmpty := func(p crds.Param) bool {
 		return !slices.ContainsFunc(p.Value.ArrayVal, func(element string) bool { return !strings.HasSuffix(element, "[*])") })
 	}
-	return len(t.When) > 0 || t.OnError != "" && t.OnError != crds.PipelineTaskStopAndFail ||
-		t.Matrix != nil && slices.ContainsFunc(t.Matrix.Params, mayBeEmpty)
+	mayIgnoreFailure := t.OnError != "" && t.OnError != crds.PipelineTaskStopAndFail
+	mayHaveNoCombinations := t.Matrix != nil && slices.ContainsFunc(t.Matrix.Params, mayBeEmpty)
+	return len(t.When) > 0 || mayIgnoreFailure || mayHaveNoCombinations
 }
 
 // ParamsAlwaysUsed returns the params that the steps without a when expression refer to.

@@ -106,11 +106,12 @@ func (t taskRefChecker) checkReference(ref reference.Task, text graph.Text, hasR
 		source = &t.graph.Nodes[i]
 	}
 	tektonChecks := text.Place == graph.Params || text.Place == graph.When
+	isInTasks := source != nil && !source.Final
 	switch {
 	case ref.Kind == reference.State && !t.currentTask.Final:
 		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref,
 			"task status is available only in finally tasks: move the task to finally, or use a result")
-	case ref.Kind == reference.State && ref.Task != "" && (source == nil || source.Final):
+	case ref.Kind == reference.State && ref.Task != "" && !isInTasks:
 		t.reportInvalidStatusRef(tektonChecks && !hasResultRef, text, ref,
 			fmt.Sprintf("task %q is not in the pipeline's tasks: add it, or correct the name", ref.Task))
 	case ref.Kind == reference.Output && !t.Artifacts:

@@ -50,7 +50,8 @@ func ChecksKey(key string) bool {
 	if prefix == ownDomain {
 		return true
 	}
-	if prefix != "" && prefix != crds.Group && !strings.HasPrefix(prefix, ownName) && !fields.Resembles(prefix, ownDomain) {
+	mayMeanOwnPrefix := prefix == "" || prefix == crds.Group || strings.HasPrefix(prefix, ownName)
+	if !mayMeanOwnPrefix && !fields.Resembles(prefix, ownDomain) {
 		return false
 	}
 	return slices.ContainsFunc(knownAnnotations(), func(known string) bool {
@@ -80,7 +81,8 @@ func splitKey(key string) (prefix, name string) {
 func hasOwnPrefix(key string) bool {
 	prefix, _ := splitKey(key)
 	first, rest, _ := strings.Cut(prefix, ".")
-	return first == ownName && (rest == crds.Group || !strings.Contains(rest, ".")) || fields.Resembles(prefix, ownDomain)
+	isOfOtherOrganisation := rest != crds.Group && strings.Contains(rest, ".")
+	return first == ownName && !isOfOtherOrganisation || fields.Resembles(prefix, ownDomain)
 }
 
 // checkedKeys returns the keys that ChecksKey selects, in order.

@@ -175,5 +175,7 @@ func (r *validationReport) isRemoteParam(s *variableScope, name string) bool {
 	if !ok || !r.Remote {
 		return false
 	}
-	return r.Supplied["params."+v.Name] && !s.declaresParam(v.Name) || v.Rest != "" && (r.Supplied[name] || s.declaresParam(v.Name+v.Rest))
+	isSupplied := r.Supplied["params."+v.Name] && !s.declaresParam(v.Name)
+	hasDottedName := v.Rest != "" && (r.Supplied[name] || s.declaresParam(v.Name+v.Rest))
+	return isSupplied || hasDottedName
 }

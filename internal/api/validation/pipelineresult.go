@@ -82,8 +82,9 @@ func resultSourceTask(name string) string {
 		return ""
 	}
 	ref, ok := reference.OfTask("tasks." + rest)
-	if !ok || ref.Kind != reference.Result || !strings.ContainsAny(name, `"'`) && strings.Count(name, ".") > 4 {
-		return "" // not a result reference, or it has more than one object key
+	hasSeveralKeys := !strings.ContainsAny(name, `"'`) && strings.Count(name, ".") > 4
+	if !ok || ref.Kind != reference.Result || hasSeveralKeys {
+		return ""
 	}
 	return scope + "." + ref.Task
 }

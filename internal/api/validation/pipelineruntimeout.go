@@ -22,7 +22,8 @@ func (r *validationReport) validateTimeouts(spec *crds.PipelineRunSpec, fldPath 
 	}
 	r.validatePhaseTimeout(timeouts.Tasks, pipelineTimeout, timeoutsPath.Child("tasks"))
 	r.validatePhaseTimeout(timeouts.Finally, pipelineTimeout, timeoutsPath.Child("finally"))
-	if timeouts.Tasks != nil && timeouts.Finally != nil && timeouts.Tasks.Duration >= 0 && timeouts.Finally.Duration >= 0 {
+	areBothSet := timeouts.Tasks != nil && timeouts.Finally != nil
+	if areBothSet && timeouts.Tasks.Duration >= 0 && timeouts.Finally.Duration >= 0 {
 		r.validateTimeoutSum(timeouts.Tasks.Duration, timeouts.Finally.Duration, pipelineTimeout, timeoutsPath)
 	}
 	r.validateTaskTimeouts(spec, pipelineTimeout, fldPath.Child("taskRunSpecs"))
@@ -41,11 +42,12 @@ func (r *validationReport) validatePhaseTimeout(timeout *metav1.Duration, pipeli
 // validateTimeoutSum checks that the tasks and finally timeouts together fit in the pipeline
 // timeout. If the pipeline timeout is 0, admission rejects setting both, as Tekton's does.
 func (r *validationReport) validateTimeoutSum(tasks, finally, pipelineTimeout time.Duration, fldPath *field.Path) {
+	eachFits := tasks <= pipelineTimeout && finally <= pipelineTimeout
 	switch {
 	case pipelineTimeout == 0 && tasks+finally > 0 && !r.Strict:
 		r.addForbiddenf(fldPath.Child("finally"),
 			"tasks and finally cannot both be set when timeouts.pipeline is 0: remove one of them, or set timeouts.pipeline to at least %s", tasks+finally)
-	case pipelineTimeout > 0 && tasks <= pipelineTimeout && finally <= pipelineTimeout && tasks+finally > pipelineTimeout:
+	case pipelineTimeout > 0 && eachFits && tasks+finally > pipelineTimeout:
 		r.addInvalidf(fldPath.Child("finally"), finally.String(),
 			"tasks plus finally (%s) exceeds timeouts.pipeline (%s): shorten one of them, or raise timeouts.pipeline", tasks+finally, pipelineTimeout)
 	}

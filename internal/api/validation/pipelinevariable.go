@@ -80,7 +80,11 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 		if !strings.HasPrefix(refName, "params.") && !strings.HasPrefix(refName, "params[") || r.isRemoteParam(known, refName) {
 			return
 		}
-		if f := known.checkPipelineParam(refName, text, position); f != nil && (first == nil || f.isError && !first.isError) {
+		f := known.checkPipelineParam(refName, text, position)
+		if f == nil {
+			return
+		}
+		if first == nil || f.isError && !first.isError {
 			first, name = f, refName
 		}
 	})
@@ -104,6 +108,10 @@ func (s *variableScope) checkPipelineParam(name, text string, position paramRefP
 	_, indexed := v.Index()
 	key, keyed := v.Key()
 	_, hasKey := info.objectKeys[key]
+	isWhole := isolated && v.Whole()
+	isWholeElement := isolated && position == arrayElement
+	expandsArray := isWholeElement || isWhole && position != stringOnly
+	selectsKey := keyed && (hasKey || len(info.objectKeys) == 0)
 	switch {
 	case hasTooManyDots(v) && strings.HasPrefix(name, "params."):
 		return refError("too many dots: if the param's name contains dots, use $(params[\"<name>\"])")
@@ -111,12 +119,12 @@ func (s *variableScope) checkPipelineParam(name, text string, position paramRefP
 		return unquotedBracketWarning()
 	case !ok || !declared:
 		return s.unknownParamProblem(name)
-	case info.paramType == crds.ParamTypeArray && (indexed || isolated && position == arrayElement || isolated && v.Whole() && position != stringOnly):
+	case info.paramType == crds.ParamTypeArray && (indexed || expandsArray):
 		return nil
 	case info.paramType == crds.ParamTypeArray:
 		return refError("array param %q cannot be part of a string: use $(params.%s[*]) as a whole value or element, or index it as in $(params.%s[0])",
 			v.Name, v.Name, v.Name)
-	case info.paramType != crds.ParamTypeObject, keyed && (hasKey || len(info.objectKeys) == 0), isolated && v.Whole() && position == wholeValue:
+	case info.paramType != crds.ParamTypeObject, selectsKey, isWhole && position == wholeValue:
 		return nil
 	case keyed:
 		f := refError("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)

@@ -113,7 +113,8 @@ func (r *validationReport) validateCommonStepFields(spec *crds.TaskSpec, step *c
 
 func (r *validationReport) validateStepOnError(onError crds.OnErrorType, fldPath *field.Path) {
 	known := []crds.OnErrorType{crds.OnErrorContinue, crds.OnErrorContinueAndFail, crds.OnErrorStopAndFail}
-	if onError == "" || slices.Contains(known, onError) || strings.HasPrefix(string(onError), "$(params") && !r.variablesSubstituted {
+	awaitsSubstitution := strings.HasPrefix(string(onError), "$(params") && !r.variablesSubstituted
+	if onError == "" || slices.Contains(known, onError) || awaitsSubstitution {
 		return
 	}
 	addUnsupportedValue(r, fldPath, onError, known)

@@ -59,7 +59,8 @@ func InFlight(object metav1.Object) bool {
 		return false
 	}
 	reason := run.Succeeded().Reason
-	return run.HasStarted() || reason == crds.ReasonQueued || strings.HasSuffix(reason, "RunPending") || strings.HasPrefix(reason, "Resolving")
+	isWaiting := reason == crds.ReasonQueued || strings.HasSuffix(reason, "RunPending") || strings.HasPrefix(reason, "Resolving")
+	return run.HasStarted() || isWaiting
 }
 
 // NewTaskRun repeats admission's checks of Millrace's labels and annotations, for a run that may have bypassed the webhook.

@@ -118,7 +118,8 @@ func (c inputChecker) checkEmbeddedParams(t *crds.PipelineTask, fldPath *field.P
 		}
 	}
 	for i, spec := range t.TaskSpec.Params {
-		if spec.Default == nil && !passed[spec.Name] && !c.scope.isPipeline && !c.scope.declaresParam(spec.Name) {
+		mayPropagate := c.scope.isPipeline || c.scope.declaresParam(spec.Name)
+		if spec.Default == nil && !passed[spec.Name] && !mayPropagate {
 			c.warnAboutf(finding.Facts{Certainty: finding.RunWillFail, Variable: "params." + spec.Name}, fldPath.Child("taskSpec", "params").Index(i),
 				"$(params.%s) has no value and no default: pass it to the task", truncate(spec.Name))
 		}
@@ -135,7 +136,9 @@ func (c inputChecker) checkEmbeddedSteps(t *crds.PipelineTask, fldPath *field.Pa
 	for i := range t.TaskSpec.Steps {
 		restore := c.failsOnlyIf(len(t.TaskSpec.Steps[i].When) > 0, finding.StepFailsIfRun)
 		EachCommandReference(&t.TaskSpec.Steps[i], func(name string) {
-			if v, ok := reference.Of("params", name); ok && !isKnown(v.Name) && !isKnown(v.Name+v.Rest) && !c.isRejected(fldPath.Index(i)) {
+			v, ok := reference.Of("params", name)
+			isUnknownParam := ok && !isKnown(v.Name) && !isKnown(v.Name+v.Rest)
+			if isUnknownParam && !c.isRejected(fldPath.Index(i)) {
 				c.warnReferenceWillFail(fldPath.Index(i), name, own.unknownParamProblem(name))
 			}
 		})

@@ -11,6 +11,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/reference"
+	"millrace/internal/base/collect"
 )
 
 // updatePolicy describes a run's progress and the spec changes that it allows.
@@ -67,7 +68,7 @@ func (r *validationReport) validateGroupParamsUnchanged(run runWithCondition, up
 	reference.Each(run.GetAnnotations()[crds.AnnotationConcurrencyGroup], func(name string) {
 		v, ok := reference.Of("params", strings.TrimPrefix(name, "inputs."))
 		only := func(params crds.Params) crds.Params {
-			return slices.DeleteFunc(slices.Clone(params), func(p crds.Param) bool { return p.Name != v.Name && p.Name != v.Name+v.Rest })
+			return collect.Filter(params, func(p crds.Param) bool { return p.Name == v.Name || p.Name == v.Name+v.Rest })
 		}
 		if ok && !equality.Semantic.DeepEqual(only(updated), only(old)) {
 			r.addForbiddenf(field.NewPath("spec", "params"), "$(%s) names the concurrency group in which the run is queued: create a new run", truncate(name))

@@ -174,7 +174,7 @@ func (r *validationReport) validateStringVariables(fldPath *field.Path, text str
 			f = checkArtifactPlacement(name, rules)
 		}
 		switch {
-		case f == nil || rejected || s.alwaysValidRefs[name] || r.isRemoteParam(s, name):
+		case f == nil, rejected, s.alwaysValidRefs[name], r.isRemoteParam(s, name):
 		case f.isError && rules.rejectsInvalidRefs, f.misplacedStepRef && rules.rejectsMisplacedStepRefs:
 			rejected = true
 			r.reject(f.facts(name), field.Invalid(fldPath, field.OmitValueType{}, fmt.Sprintf("$(%s): %s", truncate(name), f.message)))
@@ -275,7 +275,9 @@ func (s *variableScope) checkParam(name, text string, rules fieldRules) *refProb
 		return f
 	case known.paramType == crds.ParamTypeObject:
 		return s.checkObjectParam(v, known, rules)
-	case v.Rest == "" || v.Whole() && rules.allowsWholeValue && known.quoteAdvice() == "" || s.declaresParam(v.Name+v.Rest):
+	case v.Rest == "", s.declaresParam(v.Name + v.Rest): // the reference has no selector, or the dots are part of the name
+		return nil
+	case v.Whole() && rules.allowsWholeValue && known.quoteAdvice() == "":
 		return nil
 	default:
 		return stringParamProblem(v, known)
@@ -327,7 +329,11 @@ func hasTooManyDots(v reference.Variable) bool {
 
 func checkIndex(v reference.Variable, info paramInfo) *refProblem {
 	index, indexed := v.Index()
-	if !indexed || info.runValue == nil || info.runValue.Type != crds.ParamTypeArray || index >= 0 && index < len(info.runValue.ArrayVal) {
+	isLengthKnown := info.runValue != nil && info.runValue.Type == crds.ParamTypeArray
+	if !indexed || !isLengthKnown {
+		return nil
+	}
+	if index >= 0 && index < len(info.runValue.ArrayVal) {
 		return nil
 	}
 	return &refProblem{failsRun: true, outOfRange: true, message: fmt.Sprintf("index out of range, param %q has %d elements: "+
@@ -353,8 +359,9 @@ func (s *variableScope) checkObjectParam(v reference.Variable, info paramInfo, r
 	f := &refProblem{isError: !s.allowsUndeclared}
 	key, keyed := v.Key()
 	_, known := info.objectKeys[key]
+	mayHaveKey := known || info.objectKeys == nil
 	switch {
-	case keyed && (known || info.objectKeys == nil), !keyed && rules.allowsWholeValue:
+	case keyed && mayHaveKey, !keyed && rules.allowsWholeValue:
 		return nil
 	case keyed:
 		f.message = fmt.Sprintf("object %q has no key %q: declare it in its properties, or correct the name", truncate(v.Name), truncate(key))
@@ -389,8 +396,9 @@ func checkContextVariable(name string, rules fieldRules) *refProblem {
 // checkResult checks a $(results.*) variable. As in Tekton, only scripts reject an undeclared one.
 func (s *variableScope) checkResult(name string, rules fieldRules) *refProblem {
 	v, ok := reference.Of("results", name)
+	mayBeDeclared := s.results[v.Name] || s.isStepAction
 	switch {
-	case ok && (s.results[v.Name] || s.isStepAction) && v.Rest == ".path":
+	case ok && mayBeDeclared && v.Rest == ".path":
 		return nil
 	case ok && s.results[v.Name] && !hasTooManyDots(v):
 		return refWarning("a result has only a path: use $(results.%s.path)", truncate(v.Name))

@@ -110,7 +110,9 @@ func (m *sizeCounter) measure(n *yaml.Node, depth int) (levels int, err error) {
 func escapedLength(text string) int {
 	length := len(text)
 	for _, c := range []byte(text) {
-		if c < ' ' && c != '\n' && c != '\t' || c == '<' || c == '>' || c == '&' {
+		hasLongEscape := c < ' ' && c != '\n' && c != '\t'
+		isHTML := c == '<' || c == '>' || c == '&'
+		if hasLongEscape || isHTML {
 			length += 5
 		}
 	}

@@ -59,7 +59,8 @@ func findDamagedValue(node *yaml.Node) *yaml.Node {
 		return node
 	}
 	for i, child := range node.Content {
-		isDescription := node.Kind == yaml.MappingNode && i%2 == 1 && node.Content[i-1].Value == "description" && child.Anchor == ""
+		isValue := node.Kind == yaml.MappingNode && i%2 == 1
+		isDescription := isValue && node.Content[i-1].Value == "description" && child.Anchor == ""
 		if damaged := findDamagedValue(child); damaged != nil && (!isDescription || damaged != child) {
 			return damaged
 		}

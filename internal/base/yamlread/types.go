@@ -47,7 +47,8 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 	for field := range t.Fields() {
 		tag := field.Tag.Get("json")
 		name, _, _ := strings.Cut(tag, ",")
-		if inner := derefType(field.Type); field.Anonymous && name == "" && inner != nil && inner.Kind() == reflect.Struct {
+		isEmbedded := field.Anonymous && name == ""
+		if inner := derefType(field.Type); isEmbedded && inner != nil && inner.Kind() == reflect.Struct {
 			maps.Copy(fields, fieldsOf(inner))
 		} else if field.IsExported() && tag != "-" {
 			own[cmp.Or(name, field.Name)] = field.Type
@@ -94,7 +95,9 @@ func (c *converter) convertAndCheckType(n *yaml.Node, t reflect.Type) (any, erro
 	if err != nil || value == nil {
 		return nil, err
 	}
-	if _, isString := value.(string); hasKind(t, reflect.String) && (isString || c.lenient && n.Kind == yaml.ScalarNode) {
+	_, isString := value.(string)
+	mayReadAsString := isString || c.lenient && n.Kind == yaml.ScalarNode
+	if hasKind(t, reflect.String) && mayReadAsString {
 		return c.asString(n, value), nil
 	}
 	raw, err := json.Marshal(value)

@@ -52,7 +52,8 @@ func safeCancellation(req admissionRequest) []patchOperation {
 		return nil
 	}
 	var run, old cancellableRun
-	if json.Unmarshal(req.object, &run) != nil || req.isUpdate && json.Unmarshal(req.oldObject, &old) != nil || !needsSafeCancellation(&run, &old) {
+	isDecoded := json.Unmarshal(req.object, &run) == nil && (!req.isUpdate || json.Unmarshal(req.oldObject, &old) == nil)
+	if !isDecoded || !needsSafeCancellation(&run, &old) {
 		return nil
 	}
 	metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationSkipFinally, cmp.Or(string(old.UID), crds.SkipFinallyOfNewRun))

@@ -52,7 +52,9 @@ func newKindTable() kindTable {
 // write.
 func defaultTaskRun(d defaulting.Defaults, run *crds.TaskRun) {
 	d.TaskRun(run)
-	if ref := run.Spec.TaskRef; ref != nil && ref.Name != "" && ref.Resolver == "" && !run.HasStarted() && len(content.IsLabelValue(ref.Name)) == 0 {
+	ref := run.Spec.TaskRef
+	refersByName := ref != nil && ref.Name != "" && ref.Resolver == ""
+	if refersByName && !run.HasStarted() && len(content.IsLabelValue(ref.Name)) == 0 {
 		metav1.SetMetaDataLabel(&run.ObjectMeta, crds.LabelTask, ref.Name)
 	}
 }

@@ -20,7 +20,8 @@ func (c Config) validate(kinds kindTable, req admissionRequest) admissionResult 
 		return kinds.validate(req, o)
 	}
 	result := c.withOptions(req, false, check)
-	if len(result.errs) > 0 && c.NamespaceOptions != nil && (req.isRun() || req.isDefinition()) {
+	dependsOnNamespace := c.NamespaceOptions != nil && (req.isRun() || req.isDefinition())
+	if len(result.errs) > 0 && dependsOnNamespace {
 		return c.withNamespaceOptions(req, true, check)
 	}
 	return result

@@ -65,7 +65,9 @@ func (p *patchBuilder) diff(original, before, after any) {
 		}
 	case []any:
 		c, originalOK := original.([]any)
-		if b, beforeOK := before.([]any); originalOK && beforeOK && len(c) == len(after) && len(b) == len(after) {
+		b, beforeOK := before.([]any)
+		keepsLength := len(c) == len(after) && len(b) == len(after)
+		if originalOK && beforeOK && keepsLength {
 			for i := range after {
 				p.withPathSegment(strconv.Itoa(i), func() { p.diff(c[i], b[i], after[i]) })
 			}

@@ -202,9 +202,7 @@ func (k *Keeper) applyPlan(ctx context.Context, s rotationState, p rotationPlan,
 
 // mergeCAs joins two CA lists without duplicates. Older CAs come first, so the signer stays last.
 func mergeCAs(older, trusted []*x509.Certificate) []*x509.Certificate {
-	extra := slices.DeleteFunc(slices.Clone(older), func(c *x509.Certificate) bool {
-		return slices.ContainsFunc(trusted, c.Equal)
-	})
+	extra := collect.Filter(older, func(c *x509.Certificate) bool { return !slices.ContainsFunc(trusted, c.Equal) })
 	return append(extra, trusted...)
 }
 

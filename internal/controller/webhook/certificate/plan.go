@@ -39,7 +39,9 @@ type rotationPlan struct {
 
 // changesSecret reports whether the plan writes the Secret, which must precede any caBundle update.
 func (p rotationPlan) changesSecret() bool {
-	return p.restoreCAs || p.restoreServingCert || p.addCA || p.issueServingCert || p.pruneExpiredCAs || p.setPublishedAt
+	changesCAs := p.restoreCAs || p.addCA || p.pruneExpiredCAs
+	changesServingCert := p.restoreServingCert || p.issueServingCert
+	return changesCAs || changesServingCert || p.setPublishedAt
 }
 
 func (p rotationPlan) String() string {
@@ -74,17 +76,20 @@ func planRotation(s rotationState, now time.Time, c Config) (p rotationPlan) {
 	secretUsable, propagated := s.hasUsableServingCert(now, c), s.casPropagated(now, c)
 	canSign := s.canSign(now, c)
 
-	p.useCertFromSecret = secretUsable && !s.sameCerts(s.certsInUse) && (!inUseUsable || propagated || s.servingCert.cert.Equal(s.certsInUse.servingCert.cert))
+	if secretUsable && !s.sameCerts(s.certsInUse) {
+		p.useCertFromSecret = !inUseUsable || propagated || s.servingCert.cert.Equal(s.certsInUse.servingCert.cert)
+	}
 	inUseWithSecretCAs := certState{trustedCAs: s.trustedCAs, servingCert: s.certsInUse.servingCert}
 	p.restoreCAs = inUseUsable && !p.useCertFromSecret && !inUseWithSecretCAs.hasUsableServingCert(now, c)
-	p.restoreServingCert = inUseUsable && !secretUsable && !(canSign && propagated)
+	canIssueTrustedCert := canSign && propagated
+	p.restoreServingCert = inUseUsable && !secretUsable && !canIssueTrustedCert
 	p.addCA = !canSign
 	p.pruneExpiredCAs = slices.ContainsFunc(s.trustedCAs, func(cert *x509.Certificate) bool { return isExpired(cert, now, c) })
 	switch {
 	case p.restoreServingCert: // do not issue a certificate yet, because API servers may not trust its CA
 	case !secretUsable: // there is no usable certificate, so do not wait for propagation
 		p.issueServingCert = true
-	case canSign && propagated && s.needsRenewal(now, c):
+	case canIssueTrustedCert && s.needsRenewal(now, c):
 		p.issueServingCert = true
 	}
 	p.setPublishedAt = !p.changesSecret() && len(s.objectsWithStaleCABundle) == 0 && s.publishedAt.IsZero()
@@ -104,8 +109,8 @@ func (c certState) hasUsableServingCert(now time.Time, cfg Config) bool {
 
 // sameCerts reports whether both states have the same serving certificate and CAs.
 func (c certState) sameCerts(other certState) bool {
-	return c.servingCert != nil && other.servingCert != nil && c.servingCert.cert.Equal(other.servingCert.cert) &&
-		slices.EqualFunc(c.trustedCAs, other.trustedCAs, (*x509.Certificate).Equal)
+	sameServingCert := c.servingCert != nil && other.servingCert != nil && c.servingCert.cert.Equal(other.servingCert.cert)
+	return sameServingCert && slices.EqualFunc(c.trustedCAs, other.trustedCAs, (*x509.Certificate).Equal)
 }
 
 // canSign reports whether the newest CA is already valid and not yet due for rotation.
