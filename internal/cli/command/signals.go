@@ -110,7 +110,10 @@ func handleSignals(signals <-chan os.Signal, cancel context.CancelCauseFunc, exi
 func (s Streams) ConfirmAfterInterrupt(ctx context.Context, question string) bool {
 	interrupt, _ := errors.AsType[InterruptedError](context.Cause(ctx))
 	in := s.Keyboard()
-	if interrupt.onNext == nil || in == nil || !IsTerminal(s.Err) || terminal.InBackground(in) {
+	if interrupt.onNext == nil || in == nil {
+		return false
+	}
+	if canAsk := IsTerminal(s.Err) && !terminal.InBackground(in); !canAsk {
 		return false
 	}
 	answer := make(chan string, 2)

@@ -68,7 +68,8 @@ func (s cacheScope) nested(t *crds.PipelineTask) cacheScope {
 
 // definition returns nil unless a reference names exactly one definition in the files.
 func (s cacheScope) definition(kind, name string, resolver crds.ResolverRef) *Object {
-	if found := s.index.find(s.holder, kind, name).nearest; name != "" && resolver.Resolver == "" && len(found) == 1 && found[0].Typed != nil {
+	isByName := name != "" && resolver.Resolver == ""
+	if found := s.index.find(s.holder, kind, name).nearest; isByName && len(found) == 1 && found[0].Typed != nil {
 		return found[0]
 	}
 	return nil
@@ -98,7 +99,9 @@ func (s cacheScope) taskSpec(ref *crds.TaskRef, at *field.Path) *crds.TaskSpec {
 }
 
 func runsPod(t *crds.PipelineTask) bool {
-	return t.TaskRef != nil && !IsCustomTask(t.TaskRef) || t.TaskSpec != nil && !t.TaskSpec.IsCustom()
+	refersToTask := t.TaskRef != nil && !IsCustomTask(t.TaskRef)
+	embedsTask := t.TaskSpec != nil && !t.TaskSpec.IsCustom()
+	return refersToTask || embedsTask
 }
 
 // tasks returns the tasks of a pipeline and of its nested pipelines. One without a name stands for those of an unknown pipeline.

@@ -188,12 +188,14 @@ func (t cacheTask) checkVolume(dir string, everyTask bool) error {
 	for _, found := t.mounts[root]; !found && root != "/"; _, found = t.mounts[root] {
 		root = path.Dir(root)
 	}
-	switch kind := t.mounts[root]; {
+	kind := t.mounts[root]
+	mayHoldEarlierFiles := kind == lastingVolume || kind == claimOrRegistryVolume && everyTask
+	switch {
 	case kind == readOnlyVolume:
 		return errors.New("its volume is read-only or has a subPathExpr; name another directory")
 	case kind == registryVolume && everyTask:
 		return errors.New(`it is in a registry workspace; start its line with the task that writes it, as in "install: "`)
-	case root == dir && (kind == lastingVolume || kind == claimOrRegistryVolume && everyTask):
+	case root == dir && mayHoldEarlierFiles:
 		return errors.New("it is a whole volume; bind it to an emptyDir, or name a directory beside the files of an earlier task")
 	default:
 		return nil

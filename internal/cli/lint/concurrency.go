@@ -93,8 +93,9 @@ func (s groupScope) advice(name string) string {
 	}
 	spec, declared := s.declared.params[v.Name]
 	_, dotted := s.declared.params[v.Name+v.Rest]
+	isWhole := v.Rest == "" || v.Whole()
 	switch {
-	case declared && defaulting.ParamType(spec) != crds.ParamTypeString && (v.Rest == "" || v.Whole()):
+	case declared && defaulting.ParamType(spec) != crds.ParamTypeString && isWhole:
 		return "select one element or key of the param"
 	case declared, dotted, s.passed[v.Name], s.passed[v.Name+v.Rest]:
 		return ""

@@ -62,7 +62,8 @@ func checkUndeclaredInDefaults(o *Object, params crds.ParamSpecs, at *field.Path
 		for _, name := range variables.ParamReferences(param.Default.StringVal) {
 			declares := func(p crds.ParamSpec) bool {
 				rest, ok := strings.CutPrefix(name, "params."+p.Name)
-				return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
+				endsName := rest == "" || rest[0] == '.' || rest[0] == '['
+				return ok && endsName
 			}
 			if !slices.ContainsFunc(params, declares) {
 				o.report(ruleParamDefault, Warning, at.Child("params").Index(i).Child("default").String(),

@@ -45,5 +45,7 @@ func streamMayBeTekton(r io.Reader) bool {
 // have kinds named Task and Pipeline.
 func resemblesTektonGroup(group string) bool {
 	first, _, _ := strings.Cut(group, ".")
-	return group == triggersGroup || group+"/" == crds.KeyPrefix || fields.Resembles(group, crds.Group) || fields.Resembles(first, "tekton")
+	isRelated := group == triggersGroup || group+"/" == crds.KeyPrefix
+	isMisspelt := fields.Resembles(group, crds.Group) || fields.Resembles(first, "tekton")
+	return isRelated || isMisspelt
 }

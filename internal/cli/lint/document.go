@@ -77,7 +77,8 @@ var (
 func yamlEndOffsets(text []byte) (ends []int) {
 	at := 0
 	for line := range bytes.Lines(text) {
-		if at > 0 && len(ends) < maxDocuments && (line[0] == '-' || line[0] == '%') && documentSeparator.Match(line) {
+		mayEndDocument := at > 0 && (line[0] == '-' || line[0] == '%') // spares most lines the regular expression
+		if mayEndDocument && len(ends) < maxDocuments && documentSeparator.Match(line) {
 			ends = append(ends, at)
 		}
 		at += len(line)
@@ -160,6 +161,7 @@ func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate,
 	group, _, _ := strings.Cut(apiVersion, "/")
 	isTektonKind := NewTypedObject(kind) != nil
 	lacksGroup := isTektonKind && !strings.Contains(apiVersion, "/") && fields["spec"] != nil
+	isConfigData := (kind == "ConfigMap" || kind == "Secret") && apiVersion == "v1"
 	switch {
 	case group == crds.Group, group == crds.GroupResolution, lacksGroup, isTektonKind && resemblesTektonGroup(group):
 		o := &Object{document: d, pathPrefix: pathPrefix, Kind: kind, passedParams: map[string]bool{}}
@@ -169,7 +171,7 @@ func (d *document) addObjects(value any, pathPrefix string, in *triggerTemplate,
 		}
 		dropPlaceholderTimeouts(fields)
 		o.admit(apiVersion, fields, cfg)
-	case (kind == "ConfigMap" || kind == "Secret") && apiVersion == "v1" && in == nil:
+	case isConfigData && in == nil:
 		d.file.configData = append(d.file.configData, unstructured.Unstructured{Object: fields})
 	case group == triggersGroup && in == nil:
 		d.addResourceTemplates(fields, pathPrefix, cfg)

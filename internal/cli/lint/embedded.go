@@ -90,7 +90,7 @@ func (u *use) checkStepSpecs(specs []crds.TaskRunStepSpec, at *field.Path) {
 
 // checkObjectKeys reports an object that a run passes to its embedded spec without all declared keys.
 func checkObjectKeys(o *Object, declared crds.ParamSpecs, params crds.Params, at *field.Path) {
-	objects := slices.DeleteFunc(slices.Clone(declared), func(spec crds.ParamSpec) bool { return spec.Type != crds.ParamTypeObject })
+	objects := collect.Filter(declared, func(spec crds.ParamSpec) bool { return spec.Type == crds.ParamTypeObject })
 	var s signature
 	s.addParams(objects)
 	for i, param := range params {

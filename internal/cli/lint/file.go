@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -90,7 +91,7 @@ func walkManifests(root string, found func(name string)) error {
 				return err
 			case entry.IsDir():
 				resolved, _ := worktree.Resolve(name)
-				if visited[resolved] || entry.Name() == ".git" || entry.Name() == "node_modules" || entry.Name() == worktree.BackupName {
+				if visited[resolved] || slices.Contains([]string{".git", "node_modules", worktree.BackupName}, entry.Name()) {
 					return fs.SkipDir
 				}
 				visited[resolved] = true

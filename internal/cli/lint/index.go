@@ -98,9 +98,7 @@ func (x *objectIndex) candidates(referrer *Object, name nameKey) []*Object {
 // every namespace.
 func nearest(referrer *Object, candidates []*Object) []*Object {
 	from := referrer.document.file
-	found := slices.DeleteFunc(slices.Clone(candidates), func(o *Object) bool {
-		return o.Namespace != referrer.Namespace && o.Namespace != "" && referrer.Namespace != ""
-	})
+	found := collect.Filter(candidates, referrer.mayShareNamespace)
 	found = collect.Prefer(found, func(o *Object) bool { return o.document.file == from })
 	found = collect.Prefer(found, func(o *Object) bool { return o.Namespace == referrer.Namespace })
 	// Search the referrer's directory, then its subdirectories, then likewise for each parent.
@@ -114,6 +112,11 @@ func nearest(referrer *Object, candidates []*Object) []*Object {
 		}
 	}
 	return nil
+}
+
+// mayShareNamespace is false only if both objects name a namespace, and the two differ.
+func (o *Object) mayShareNamespace(other *Object) bool {
+	return o.Namespace == other.Namespace || o.Namespace == "" || other.Namespace == ""
 }
 
 // likeliest guesses which of several equally near definitions is installed. It prefers the least

@@ -17,6 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/yamlread"
 )
 
@@ -85,8 +86,8 @@ func (in *Inputs) Rivals(o *Object) []*Object {
 	if o.document.file.disabled[ruleAmbiguousDefinition] {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(in.index.byTree[treeKey{nameKey: nameKey{o.Kind, o.Name}}]), func(other *Object) bool {
-		return other.digest == o.digest || other.Namespace != o.Namespace && other.Namespace != "" && o.Namespace != ""
+	return collect.Filter(in.index.byTree[treeKey{nameKey: nameKey{o.Kind, o.Name}}], func(other *Object) bool {
+		return other.digest != o.digest && o.mayShareNamespace(other)
 	})
 }
 
@@ -103,7 +104,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 		all = append(all, f.objects...)
 	}
 	in := &Inputs{Report: Report{Objects: len(all), Findings: []Finding{}}}
-	in.Objects = slices.DeleteFunc(slices.Clone(all), func(o *Object) bool { return o.templated != nil })
+	in.Objects = collect.Filter(all, func(o *Object) bool { return o.templated == nil })
 	in.index = newObjectIndex(in.Objects)
 
 	markInlined(all, in.index)
@@ -124,7 +125,8 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 		in.Report.Findings = append(in.Report.Findings, f.findings...)
 		in.Unidentified = append(in.Unidentified, f.unidentified...)
 		in.ConfigData = append(in.ConfigData, f.configData...)
-		if f.isWorkflow && len(f.objects) == 0 && (len(all) == 0 || f.namedByUser || !slices.Contains(f.directories, ".github")) {
+		isIncidental := len(all) > 0 && !f.namedByUser && slices.Contains(f.directories, ".github")
+		if f.isWorkflow && len(f.objects) == 0 && !isIncidental {
 			in.Workflows = append(in.Workflows, f.name)
 		}
 	}

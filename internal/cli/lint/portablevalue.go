@@ -130,7 +130,9 @@ func (c portabilityChecker) checkEnumSubsets(t *crds.PipelineTask, pipelineEnums
 	}
 	for i, param := range t.Params {
 		enum, isPipelineParam := pipelineEnums[param.Value.StringVal]
-		if inner := allowed[param.Name]; inner != nil && isPipelineParam && (len(enum) == 0 || !inner.HasAll(enum...)) {
+		inner := allowed[param.Name]
+		allowsMore := inner != nil && (len(enum) == 0 || !inner.HasAll(enum...))
+		if isPipelineParam && allowsMore {
 			c.warnf(at.Index(i).Child("value"),
 				"Tekton fails the run, because %.80s allows values outside the Task's enum: give the pipeline param the same enum", param.Value.StringVal)
 		}

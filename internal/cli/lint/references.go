@@ -40,7 +40,8 @@ func (r referenceChecker) check() {
 // find returns the definition that a reference names, or nil if it is remote, missing or ambiguous.
 func (r referenceChecker) find(kind, name string, resolver crds.ResolverRef, at *field.Path) *use {
 	checkResolverParams(r.referrer, resolver, at)
-	if name == "" || resolver.Resolver != "" || strings.Contains(name, "$(") || !r.index.kinds[kind] {
+	isByLiteralName := name != "" && resolver.Resolver == "" && !strings.Contains(name, "$(")
+	if !isByLiteralName || !r.index.kinds[kind] {
 		return nil
 	}
 	switch m := r.index.find(r.referrer, kind, name); {
@@ -255,7 +256,8 @@ func (r referenceChecker) checkPipelineTask(t *crds.PipelineTask, optionalWorksp
 // checkClusterTask reports a pipeline task's reference to a ClusterTask that has Tekton's apiVersion.
 // Admission accepts it as a custom task, but no controller would run it.
 func (r referenceChecker) checkClusterTask(ref *crds.TaskRef, at *field.Path) {
-	if ref != nil && ref.Kind == "ClusterTask" && ref.APIVersion != "" && crds.IsGroup(ref.APIVersion) {
+	hasTektonGroup := ref != nil && ref.APIVersion != "" && crds.IsGroup(ref.APIVersion)
+	if hasTektonGroup && ref.Kind == "ClusterTask" {
 		r.referrer.report(ruleDeprecated, Error, at.Child("taskRef", "apiVersion").String(),
 			"ClusterTasks were removed: create a Task and refer to it with resolver: cluster")
 	}
@@ -268,9 +270,13 @@ func checkResults(tasks map[string]*use, value crds.ParamValue, at *field.Path) 
 	slices.Sort(names)
 	for _, name := range names {
 		ref, ok := reference.OfTask(name)
-		if task := tasks[ref.Task]; ok && ref.Result != "" && task != nil && !task.results[ref.Result] {
+		task := tasks[ref.Task]
+		if task == nil {
+			continue
+		}
+		if ok && ref.Result != "" && !task.results[ref.Result] {
 			task.errorf(ruleUnknownResult, at, "%s has no result %q: correct the name, or declare it there", task.title, ref.Result)
-		} else if problem := validation.StringResultProblem(ref); problem != "" && task != nil && task.stringResults[ref.Result] {
+		} else if problem := validation.StringResultProblem(ref); problem != "" && task.stringResults[ref.Result] {
 			task.reportf(ruleUnknownResult, Warning, at, "%s", problem)
 		}
 	}

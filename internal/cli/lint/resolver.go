@@ -20,8 +20,9 @@ func checkResolverParams(o *Object, ref crds.ResolverRef, at *field.Path) {
 	}
 	known := slices.Concat(required, optional)
 	has := func(name string) bool { return runspec.HasParam(ref.Params, name) }
+	clonesURL := ref.Resolver == "git" && has("url") && !has("repo")
 	for i, param := range ref.Params {
-		if ref.Resolver == "git" && param.Name == "token" && has("url") && !has("repo") && !has("gitToken") {
+		if clonesURL && param.Name == "token" && !has("gitToken") {
 			o.report(ruleResolverParam, Warning, at.Child("params").Index(i).Child("name").String(),
 				`the git resolver ignores the param "token" when it clones a url: use gitToken`)
 		}

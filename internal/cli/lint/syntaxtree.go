@@ -82,9 +82,10 @@ func joinsCommands(lines []string, keyColumn int) bool {
 	}
 	lines = strings.Split(strings.TrimRight(strings.TrimLeft(strings.Join(lines, "\n"), "\n"), " \n"), "\n")
 	indent, hasParagraphs := indentOf(lines[0]), slices.Contains(lines, "")
+	isFolded := func(line string) bool { return isText(line) && indentOf(line) == indent }
 	for i, next := range lines[1:] {
 		line := lines[i]
-		if !isText(line) || !isText(next) || indentOf(line) != indent || indentOf(next) != indent {
+		if !isFolded(line) || !isFolded(next) {
 			continue // YAML keeps this line break
 		}
 		isWrapped := hasParagraphs && len(line)+1+len(strings.Fields(next)[0]) > wrapColumn

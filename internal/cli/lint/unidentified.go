@@ -29,7 +29,9 @@ func (d *document) noteUnidentified(objects []*Object) {
 	var problem string
 	isTekton := tektonHeader.Match(d.text)
 	i := slices.IndexFunc(objects, func(o *Object) bool {
-		return NewTypedObject(o.Kind) == nil && !formerKind.MatchString(o.Kind) && o.templated == nil && (isTekton || !o.unparsed)
+		hasUnknownKind := NewTypedObject(o.Kind) == nil && !formerKind.MatchString(o.Kind)
+		isMeantForTekton := isTekton || !o.unparsed
+		return hasUnknownKind && o.templated == nil && isMeantForTekton
 	})
 	switch {
 	case isTekton && len(topLevelKind.FindAll(d.text, 2)) > 1:

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/base/utf8text"
 	"millrace/internal/base/yamlread"
 )
@@ -152,7 +153,7 @@ func (f *File) readSection(s *section) error {
 	return f.eachKey(s.mapping, func(key, value *yaml.Node) error {
 		name, items := key.Value, []*yaml.Node{value}
 		switch {
-		case s.key != nil && (name == keyRun || name == keyRuns || name == flagFilename):
+		case s.key != nil && slices.Contains([]string{keyRun, keyRuns, flagFilename}, name):
 			return f.errorAt(key, "%s applies to all runs; move it to the top level", name)
 		case name == keyRuns:
 			return f.eachKey(value, func(run, flags *yaml.Node) error {
@@ -209,25 +210,35 @@ func (f *File) overlay(base, over []entry) []entry {
 		return slices.ContainsFunc(entries, func(e entry) bool { return e.flag == flag })
 	}
 	endsOnly := has(base, "only") && has(over, "skip")
-	return append(slices.DeleteFunc(slices.Clone(base), func(old entry) bool {
-		return endsOnly && old.flag == "result" || slices.ContainsFunc(over, func(e entry) bool {
-			oldName, _, _ := strings.Cut(old.value, "=")
-			name, _, _ := strings.Cut(e.value, "=")
-			return slices.Contains(excludes[e.flag], old.flag) && e.value != "false" ||
-				e.flag == old.flag && (name == oldName || !f.isRepeatable(e.flag) || slices.Contains(replacedWhole, e.flag))
-		})
-	}), over...)
+	kept := collect.Filter(base, func(old entry) bool {
+		isResultOfOnly := endsOnly && old.flag == "result"
+		return !isResultOfOnly && !slices.ContainsFunc(over, func(e entry) bool { return f.overrides(e, old) })
+	})
+	return append(kept, over...)
+}
+
+// overrides reports whether e excludes old, or replaces its value. The values of a repeatable flag replace each other by name.
+func (f *File) overrides(e, old entry) bool {
+	if slices.Contains(excludes[e.flag], old.flag) && e.value != "false" {
+		return true
+	}
+	if e.flag != old.flag {
+		return false
+	}
+	oldName, _, _ := strings.Cut(old.value, "=")
+	name, _, _ := strings.Cut(e.value, "=")
+	return name == oldName || !f.isRepeatable(e.flag) || slices.Contains(replacedWhole, e.flag)
 }
 
 // ApplyFilenames sets only the flag --filename, which is needed to list the runs. It works like Apply.
 func (f *File) ApplyFilenames(trust bool) (applied []string, err error) {
-	return f.apply(slices.DeleteFunc(slices.Clone(f.sections[""].entries), func(e entry) bool { return e.flag != flagFilename }), trust)
+	return f.apply(collect.Filter(f.sections[""].entries, func(e entry) bool { return e.flag == flagFilename }), trust)
 }
 
 // Apply sets the flags that are saved for a run, unless the command line overrides them, and returns them. runs lists the names of all runs,
 // or is nil if they are not known. With trust, Apply approves the flags that need approval.
 func (f *File) Apply(run string, runs []string, trust bool) (applied []string, err error) {
-	saved := slices.DeleteFunc(slices.Clone(f.sections[""].entries), func(e entry) bool { return e.flag == flagFilename })
+	saved := collect.Filter(f.sections[""].entries, func(e entry) bool { return e.flag != flagFilename })
 	for _, name := range slices.Sorted(maps.Keys(f.sections)) {
 		switch s := f.sections[name]; {
 		case name == "":

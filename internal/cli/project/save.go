@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"millrace/internal/base/collect"
 )
 
 // secretValue matches a NAME=VALUE whose name suggests a credential, or whose value is a URL with a user.
@@ -78,7 +80,7 @@ func (f *File) update(s *section, entries []entry) {
 	old := s.entries
 	s.entries = f.overlay(old, entries)
 	for _, e := range slices.Concat(old, entries) {
-		kept := slices.DeleteFunc(slices.Clone(s.entries), func(other entry) bool { return other.flag != e.flag })
+		kept := collect.Filter(s.entries, func(other entry) bool { return other.flag == e.flag })
 		value := valueOf(s.mapping, e.flag)
 		switch i := slices.Index(s.mapping.Content, value); {
 		case len(kept) == 0:

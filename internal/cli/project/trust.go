@@ -41,7 +41,10 @@ func mapPath(flag, value string, convert func(string) string) string {
 	if path == "" {
 		return value
 	}
-	if path = convert(path); (flag == "workspace" || strings.HasPrefix(path, "~") || path == "-") && !strings.HasPrefix(path, ".") && !filepath.IsAbs(path) {
+	path = convert(path)
+	mayBeMisread := flag == "workspace" || strings.HasPrefix(path, "~") || path == "-"
+	isClearlyPath := strings.HasPrefix(path, ".") || filepath.IsAbs(path)
+	if mayBeMisread && !isClearlyPath {
 		path = "./" + path
 	}
 	return before + path + after
@@ -100,7 +103,8 @@ func (p *Project) needsApproval(e entry) (needs bool, target string) {
 	}
 	relative, err := filepath.Rel(p.root, target)
 	inGitDir := slices.Contains(strings.Split(strings.ToLower(relative), string(filepath.Separator)), ".git") // it can hold the tokens of remotes
-	return needs || err != nil || !filepath.IsLocal(relative) || inGitDir, target
+	isOutside := err != nil || !filepath.IsLocal(relative)
+	return needs || isOutside || inGitDir, target
 }
 
 // checkTrust returns an error that lists the entries that lack the approval that they need. With approve, it records their approval instead.

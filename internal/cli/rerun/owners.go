@@ -45,8 +45,9 @@ func ShareInputs(ctx context.Context, client *cluster.Client, source *crds.Pipel
 		resource := strings.ToLower(in.kind) + "s"
 		stored, err := cluster.Get[metav1.PartialObjectMetadata](ctx, client, resource, in.name)
 		// An object that the user may not read is probably not the source's own, unless its name shows that.
-		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) && !perRunSecret.MatchString(strconv.Quote(in.name)) ||
-			err == nil && !slices.ContainsFunc(stored.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == source.UID }) {
+		isProbablyForeign := apierrors.IsForbidden(err) && !perRunSecret.MatchString(strconv.Quote(in.name))
+		isForeign := err == nil && !slices.ContainsFunc(stored.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == source.UID })
+		if apierrors.IsNotFound(err) || isProbablyForeign || isForeign {
 			continue
 		}
 		if err == nil {

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/rerunplan"
@@ -19,7 +20,7 @@ import (
 // uploadedWorkspaces returns the bindings of the workspaces to which the command "millrace run" uploaded local files.
 func uploadedWorkspaces(source *crds.PipelineRun) []crds.WorkspaceBinding {
 	names := strings.Split(source.Annotations[crds.AnnotationLocalSource], ",")
-	return slices.DeleteFunc(slices.Clone(source.Spec.Workspaces), func(b crds.WorkspaceBinding) bool { return !slices.Contains(names, b.Name) })
+	return collect.Filter(source.Spec.Workspaces, func(b crds.WorkspaceBinding) bool { return slices.Contains(names, b.Name) })
 }
 
 // checkUpload returns an error if a rerun of the given run would lack the uploaded files, or would wait for a deleted PVC.

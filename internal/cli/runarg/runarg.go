@@ -120,7 +120,8 @@ func (f *Flags) parse(ctx context.Context, arg string) (Ref, error) {
 		prefix, name = "", arg
 	}
 	kind, validNamespace := complete.RunKind(prefix), len(validation.IsDNS1123Label(prefix)) == 0
-	if name == "" || strings.Contains(name, "/") || hasPrefix && kind == "" && !validNamespace {
+	hasInvalidPrefix := hasPrefix && kind == "" && !validNamespace
+	if name == "" || strings.Contains(name, "/") || hasInvalidPrefix {
 		return Ref{}, command.Usagef("%q must have the form NAME, NAMESPACE/NAME, pipelinerun/NAME or taskrun/NAME", arg)
 	}
 	key := types.NamespacedName{Namespace: prefix, Name: name}

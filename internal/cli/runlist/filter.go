@@ -71,6 +71,7 @@ func (f *Filter) topLevelSelector() string {
 // matches applies the flags that the API server cannot. A check of Pipelines-as-Code also matches the name of the Pipeline that it runs.
 func (f *Filter) matches(run Run, runLabels map[string]string) bool {
 	names := []string{run.Pipeline, run.Definition, runLabels[crds.LabelPipeline]}
-	return (f.pipeline == "" || run.Kind == crds.KindPipelineRun && slices.Contains(names, f.pipeline)) &&
-		(len(f.statuses) == 0 || slices.Contains(f.statuses, statusOf(run.State)))
+	matchesPipeline := f.pipeline == "" || run.Kind == crds.KindPipelineRun && slices.Contains(names, f.pipeline)
+	matchesStatus := len(f.statuses) == 0 || slices.Contains(f.statuses, statusOf(run.State))
+	return matchesPipeline && matchesStatus
 }

@@ -18,7 +18,8 @@ func Plain(text, allowed string) string {
 		r, size := utf8.DecodeRuneInString(text[i:])
 		raw := text[i : i+size]
 		i += size
-		if unicode.IsPrint(r) && !(r == utf8.RuneError && size == 1) || strings.Contains(allowed, raw) {
+		isInvalid := r == utf8.RuneError && size == 1
+		if unicode.IsPrint(r) && !isInvalid || strings.Contains(allowed, raw) {
 			out.WriteString(raw)
 			continue
 		}

@@ -47,11 +47,17 @@ func (a Adviser) podWarnings(task string, steps []advice) (lines []string) {
 			limits.Add(step.Limits[name])
 		}
 		request, limit := amount(corev1.ResourceList{name: requests}, name), amount(corev1.ResourceList{name: limits}, name)
-		b := a.boundsOf(corev1.LimitTypePod, name)
-		if request > 0 && (b.clamp(request) != request || b.most > 0 && limit > b.most || b.milliRatio > 0 && 1000*limit > b.milliRatio*request) {
+		if request > 0 && a.boundsOf(corev1.LimitTypePod, name).rejects(request, limit) {
 			lines = append(lines, fmt.Sprintf("A LimitRange for pods may reject %q, whose steps get a %s request of %s and a limit of %s together. "+
 				"Adjust the advice or the LimitRange.", task, name, &requests, &limits))
 		}
 	}
 	return lines
+}
+
+// rejects reports whether a request and its limit are outside the bounds, or too far apart.
+func (b bounds) rejects(request, limit int64) bool {
+	exceedsMax := b.most > 0 && limit > b.most
+	exceedsRatio := b.milliRatio > 0 && 1000*limit > b.milliRatio*request
+	return b.clamp(request) != request || exceedsMax || exceedsRatio
 }

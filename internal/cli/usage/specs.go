@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/command"
 )
 
@@ -26,7 +27,7 @@ func (a Adviser) Advice(histories []History) (lines []string) {
 		}
 	}
 	for _, task := range slices.Compact(tasks) { // the steps of a task are adjacent
-		steps, paragraphs := a.stepSpecs(own[task], slices.DeleteFunc(slices.Clone(histories), func(h History) bool { return h.Task != task }))
+		steps, paragraphs := a.stepSpecs(own[task], collect.Filter(histories, func(h History) bool { return h.Task == task }))
 		others = append(others, paragraphs...)
 		if fields := append(otherFields(own[task]), steps...); len(fields) > 0 {
 			specs = append(append(specs, fmt.Sprintf("- pipelineTaskName: %q", task)), fields...)

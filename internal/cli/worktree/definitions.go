@@ -32,7 +32,9 @@ func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 	names := s.changedManifests(ctx)
 	changed, manifests := len(names), map[string][]string{}
 	for _, e := range s.Tree.Entries {
-		if all && e.Mode.IsRegular() && IsManifest(e.Name) && e.Size <= maxManifestBytes && !slices.Contains(names[:changed], e.Name) {
+		isReadable := e.Mode.IsRegular() && e.Size <= maxManifestBytes
+		isWanted := all && isReadable && IsManifest(e.Name)
+		if isWanted && !slices.Contains(names[:changed], e.Name) {
 			names = append(names, e.Name)
 		}
 	}
@@ -57,7 +59,6 @@ func (s Source) Manifests(ctx context.Context, all bool) map[string][]string {
 
 // changedManifests returns the names of the changed files that the user may apply, directly or through a symlink.
 func (s Source) changedManifests(ctx context.Context) (names []string) {
-	const startBytes = 64 << 10
 	isLinked := map[string]bool{}
 	for _, e := range s.Tree.Entries {
 		if e.Mode&fs.ModeSymlink != 0 && IsManifest(e.Name) {
@@ -67,7 +68,7 @@ func (s Source) changedManifests(ctx context.Context) (names []string) {
 	}
 	for _, name := range s.Changed(ctx) {
 		file := filepath.Join(s.Root, name)
-		if IsManifest(name) || isLinked[file] || !backupName.MatchString(name) && manifestStart.MatchString(s.text(name, startBytes)) {
+		if IsManifest(name) || isLinked[file] || s.startsLikeManifest(name) {
 			names = append(names, name)
 		}
 		inside, _ := os.ReadDir(file) // a changed symlink may point to a directory
@@ -78,6 +79,12 @@ func (s Source) changedManifests(ctx context.Context) (names []string) {
 		}
 	}
 	return names
+}
+
+// startsLikeManifest recognizes a manifest by its text. It does not read backup copies.
+func (s Source) startsLikeManifest(name string) bool {
+	const startBytes = 64 << 10
+	return !backupName.MatchString(name) && manifestStart.MatchString(s.text(name, startBytes))
 }
 
 // text returns up to limit bytes of a file or of a symlink's target. It returns "" if that is not a regular file, or cannot be read.

@@ -152,7 +152,8 @@ func (f *filter) skip(name string, entry fs.DirEntry) (bool, error) {
 func (f *filter) withholds(s scope, name string, entry fs.DirEntry) bool {
 	hasOwnRule := s.unignored != nil && s.unignored.files[fold(strings.TrimPrefix(name, s.prefix))] == nil
 	isUntracked := s.untracked[fold(strings.TrimPrefix(name, s.prefix))]
-	if isUntracked && !f.withCredentials && looksLikeCredential(filepath.Join(f.root, name), name, entry, hasOwnRule || s.lostRules) {
+	needsCheck := isUntracked && !f.withCredentials
+	if needsCheck && looksLikeCredential(filepath.Join(f.root, name), name, entry, hasOwnRule || s.lostRules) {
 		f.withheld = append(f.withheld, name)
 		return true
 	}

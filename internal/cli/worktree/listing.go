@@ -173,7 +173,7 @@ func (w *workTree) git(args ...string) (string, error) {
 	}
 	cache := CacheDir()
 	empty := filepath.Join(cache, "empty.git")
-	if shared := cache == os.TempDir(); shared || !Exists(empty+"/HEAD") || !Exists(empty+"/objects") || !Exists(empty+"/refs") {
+	if shared := cache == os.TempDir(); shared || !isIntactRepository(empty) {
 		fresh, err := os.MkdirTemp(cache, "millrace-git")
 		if err != nil {
 			fresh, err = os.MkdirTemp("", "millrace-git")
@@ -190,4 +190,8 @@ func (w *workTree) git(args ...string) (string, error) {
 		}
 	}
 	return git.In(w.dir).Run(context.Background(), append([]string{"--git-dir", empty, "--work-tree", "."}, args...)...)
+}
+
+func isIntactRepository(gitDir string) bool {
+	return Exists(gitDir+"/HEAD") && Exists(gitDir+"/objects") && Exists(gitDir+"/refs")
 }

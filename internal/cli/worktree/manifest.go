@@ -19,7 +19,10 @@ type Manifest map[string]*uploads.Tree
 func (m Manifest) Save(id string) {
 	dir := filepath.Join(CacheDir(), "manifests")
 	var encoded bytes.Buffer
-	if len(m) == 0 || CacheDir() == os.TempDir() || os.MkdirAll(dir, 0o700) != nil || gob.NewEncoder(&encoded).Encode(m) != nil {
+	if isShared := CacheDir() == os.TempDir(); isShared || len(m) == 0 {
+		return
+	}
+	if os.MkdirAll(dir, 0o700) != nil || gob.NewEncoder(&encoded).Encode(m) != nil {
 		return
 	}
 	_ = os.WriteFile(filepath.Join(dir, id), encoded.Bytes(), 0o600)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/files/uploads"
 )
 
@@ -43,10 +44,11 @@ func (s Source) SavedSince(sent *uploads.Tree, readAt time.Time) ([]string, erro
 
 // ChangedSince returns the files that were deleted, or were written after a time. It ignores stdin, which has no name, and pipes.
 func ChangedSince(files []string, at time.Time) []string {
-	return slices.DeleteFunc(slices.Compact(slices.Clone(files)), func(file string) bool {
+	return collect.Filter(slices.Compact(slices.Clone(files)), func(file string) bool {
 		resolved, _ := Resolve(file) // Stat then fails too
 		e, err := uploads.Stat(resolved)
-		return file == "" || err == nil && (!e.Mode.IsRegular() || !e.ChangedAfter(at))
+		wasWritten := err == nil && e.Mode.IsRegular() && e.ChangedAfter(at)
+		return file != "" && (err != nil || wasWritten)
 	})
 }
 

@@ -185,7 +185,8 @@ func (w *Watcher) list() listing {
 	}
 	w.listed, w.listingCost, w.stale = time.Now(), time.Since(start), false
 	for file, entry := range files {
-		w.stale = w.stale || entry.Mode.IsDir() && entry != w.known[file] && entry.ChangedAfter(start.Add(-clockTick))
+		changedDuringListing := entry.Mode.IsDir() && entry != w.known[file] && entry.ChangedAfter(start.Add(-clockTick))
+		w.stale = w.stale || changedDuringListing
 	}
 	return files
 }

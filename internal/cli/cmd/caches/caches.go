@@ -40,7 +40,9 @@ func New(streams command.Streams) *cobra.Command {
 		Example:   "  millrace cache list\n  millrace cache clear go",
 		ValidArgs: []string{"list", "clear"},
 		RunE: func(c *cobra.Command, args []string) error {
-			if !slices.Equal(args, []string{"list"}) && (len(args) < 2 || args[0] != "clear" || all) {
+			isList := slices.Equal(args, []string{"list"})
+			isClear := len(args) >= 2 && args[0] == "clear" && !all
+			if !isList && !isClear {
 				return command.Usagef("use millrace cache list, or millrace cache clear NAME in one namespace")
 			}
 			client, err := target.ConnectToProject(c.Context(), streams, all)

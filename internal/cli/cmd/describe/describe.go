@@ -49,7 +49,8 @@ func New(streams command.Streams) *cobra.Command {
 				return describe.Print(c.Context(), client.API, run, opts, out)
 			}
 			ctx, screen := c.Context(), describe.Screen(nil)
-			if output == "text" && width > 0 && height > 0 && streams.Getenv("TERM") != "dumb" {
+			canRedraw := width > 0 && height > 0 && streams.Getenv("TERM") != "dumb"
+			if output == "text" && canRedraw {
 				screen = func() (int, int) { return command.TerminalSize(out) }
 				var stop func()
 				ctx, stop = command.SignalContext(ctx) // catch Ctrl-C, so that describe.Watch can restore the terminal before the process exits

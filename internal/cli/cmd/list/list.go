@@ -3,7 +3,6 @@ package list
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -113,7 +112,7 @@ func (l *lister) awaitChanges(ctx context.Context, known []runlist.Run) (runs, c
 		if err = sleep.For(ctx, time.Second+time.Duration(len(known))*10*time.Millisecond); err == nil {
 			runs, err = runlist.List(ctx, l.client, &l.filter)
 		}
-		changed = slices.DeleteFunc(slices.Clone(runs), func(r runlist.Run) bool { return before.Has(id(r)) })
+		changed = collect.Filter(runs, func(r runlist.Run) bool { return !before.Has(id(r)) })
 	}
 	return runs, changed, err
 }

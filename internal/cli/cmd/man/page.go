@@ -85,7 +85,8 @@ func (p *pageWriter) writeExamples(c *cobra.Command) {
 // writeFlags writes a command's flags, except those already documented for parent.
 func (p *pageWriter) writeFlags(c, parent *cobra.Command) {
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Name == "help" || f.Hidden || parent != nil && hasSameFlag(parent, f) {
+		isDocumented := parent != nil && hasSameFlag(parent, f)
+		if f.Name == "help" || f.Hidden || isDocumented {
 			return
 		}
 		p.writeMacro("TP")

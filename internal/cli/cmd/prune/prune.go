@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
@@ -35,7 +36,8 @@ func New(streams command.Streams) *cobra.Command {
 			if !dryRun {
 				return command.Usagef("only the controller deletes runs: add --dry-run, or set the controller's --prune-interval")
 			}
-			if len(args) > 0 && (all || cluster.Namespace != "") || all && cluster.Namespace != "" {
+			scopes := []bool{len(args) > 0, all, cluster.Namespace != ""}
+			if collect.Count(scopes, func(isPassed bool) bool { return isPassed }) > 1 {
 				return command.Usagef("pass only one of NAMESPACE, -n and -A")
 			} else if len(args) > 0 {
 				cluster.Namespace = args[0]

@@ -10,7 +10,9 @@ import (
 
 // addFailedTasks implements --failed. It reads the earlier runs only once, so that --watch repeats the same tasks after they have passed.
 func (r *runner) addFailedTasks(ctx context.Context, in *plan.Input) error {
-	if target := in.Definitions.Target; r.OnlyFailed && r.failed == nil && target != nil && in.Definitions.Err == nil {
+	target := in.Definitions.Target
+	hasTarget := target != nil && in.Definitions.Err == nil
+	if r.OnlyFailed && r.failed == nil && hasTarget {
 		client, err := r.connectTo(cmp.Or(in.Namespace, target.Namespace), r.Err)
 		if err != nil {
 			return err

@@ -175,7 +175,9 @@ func (r *runner) checkIncomplete(ctx context.Context, p *plan.Plan) error {
 
 // save implements --save. It first checks the flags that select the cluster, although a dry run needs no cluster.
 func (r *runner) save(ctx context.Context, p *plan.Plan) error {
-	if _, err := r.connect(p, io.Discard); err != nil && (!r.DryRun || r.Cluster.Context != "" || errors.As(err, new(command.UsageError))) {
+	_, err := r.connect(p, io.Discard)
+	mayLackCluster := r.DryRun && r.Cluster.Context == "" && !errors.As(err, new(command.UsageError))
+	if err != nil && !mayLackCluster {
 		return err
 	}
 	r.saved = true

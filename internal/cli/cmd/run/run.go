@@ -111,8 +111,10 @@ type runner struct {
 
 func (r *runner) run(ctx context.Context) error {
 	first := r.plan(ctx)
-	switch { // --watch waits for the user to correct a file
-	case first.err != nil && (!r.Watch || r.OnlyFailed && r.failed == nil || !errors.As(first.err, new(command.InputError))):
+	lacksFailedTasks := r.OnlyFailed && r.failed == nil
+	waitsForCorrection := r.Watch && !lacksFailedTasks && errors.As(first.err, new(command.InputError))
+	switch {
+	case first.err != nil && !waitsForCorrection:
 		return first.err
 	case r.DryRun:
 		return command.PrintJSONOrYAML(r.Out, r.Format, first.plan.Run)
@@ -208,7 +210,10 @@ func (r *runner) connectTo(namespace string, stderr io.Writer) (*cluster.Client,
 func (r *runner) newScreen() *live.Screen {
 	out, ok := r.Out.(*os.File)
 	width, height := command.TerminalSize(r.Out)
-	if !ok || width == 0 || height == 0 || r.Plain || r.Detach || r.Debug || r.Getenv("TERM") == "dumb" || terminal.InBackground(out) {
+	hasSize := width != 0 && height != 0
+	canRedraw := ok && hasSize && r.Getenv("TERM") != "dumb"
+	wantsLines := r.Plain || r.Detach || r.Debug
+	if !canRedraw || wantsLines || terminal.InBackground(out) {
 		return nil
 	}
 	return live.NewScreen(out)

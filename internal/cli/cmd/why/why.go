@@ -28,7 +28,8 @@ func New(streams command.Streams) *cobra.Command {
 		ValidArgsFunction: runarg.Complete,
 		RunE: func(c *cobra.Command, args []string) error {
 			// Released scripts pass the controller's namespace as --namespace, next to NAMESPACE/NAME.
-			if len(args) == 1 && target.Namespace != "" && !c.Flags().Changed("controller-namespace") && target.HasNamespace(c.Context(), args[0]) {
+			mayMeanController := target.Namespace != "" && !c.Flags().Changed("controller-namespace")
+			if len(args) == 1 && mayMeanController && target.HasNamespace(c.Context(), args[0]) {
 				install.Namespace, target.Namespace = target.Namespace, ""
 			}
 			if controller != "either" {

@@ -81,7 +81,8 @@ func missingObjects(ctx context.Context, client *cluster.Client, p *plan.Plan, a
 	lacks := func(n plan.Need) bool { return slices.Contains(lacking[slices.Index(objects, id(n))], n) }
 	var tasks []string
 	for _, n := range all {
-		if lacks(n) && n.Task != "" && n.Kind != plan.KindServiceAccount && !slices.Contains(tasks, n.Task) {
+		isFixedBySkip := n.Task != "" && n.Kind != plan.KindServiceAccount
+		if lacks(n) && isFixedBySkip && !slices.Contains(tasks, n.Task) {
 			tasks = append(tasks, n.Task)
 		}
 	}
@@ -111,8 +112,9 @@ func unmet(ctx context.Context, client *cluster.Client, needs []plan.Need) (_ []
 	} else if err != nil || object == nil {
 		return nil, true
 	}
-	return slices.DeleteFunc(slices.Clone(needs), func(n plan.Need) bool {
-		return len(validation.IsConfigMapKey(n.Key)) > 0 || object.Data[n.Key] != nil || object.BinaryData[n.Key] != nil
+	return collect.Filter(needs, func(n plan.Need) bool {
+		hasKey := object.Data[n.Key] != nil || object.BinaryData[n.Key] != nil
+		return len(validation.IsConfigMapKey(n.Key)) == 0 && !hasKey
 	}), true
 }
 
@@ -178,9 +180,14 @@ func missingStorageClasses(ctx context.Context, client *cluster.Client, p *plan.
 		wanted := b.VolumeClaimTemplate.Spec.StorageClassName
 		classes, err := listClasses()
 		found := slices.ContainsFunc(classes, func(c *metav1.PartialObjectMetadata) bool {
-			return wanted == nil && c.Annotations[defaultClassAnnotation] == "true" || wanted != nil && *wanted == c.Name
+			if wanted == nil {
+				return c.Annotations[defaultClassAnnotation] == "true"
+			}
+			return *wanted == c.Name
 		})
-		if err != nil || found || wanted != nil && *wanted == "" || usesRegistry(ctx, client, p.Run, b.Name) {
+		wantsNoClass := wanted != nil && *wanted == ""
+		needsNothing := found || wantsNoClass
+		if err != nil || needsNothing || usesRegistry(ctx, client, p.Run, b.Name) {
 			continue
 		}
 		class := "a default StorageClass"

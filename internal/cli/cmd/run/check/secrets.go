@@ -34,7 +34,8 @@ func keptSecrets(ctx context.Context, client *cluster.Client, p *plan.Plan, need
 			// Needs has applied the params of a Task that the run refers to. In any other definition, a param's default may name the Secret.
 			isResolved := n.Kind == crds.KindTask && slices.Contains(p.Unresolved(), n)
 			reads := plan.NamesSecret(*object, secret, !isResolved) || isResolved && slices.ContainsFunc(needs, func(use plan.Need) bool {
-				return use.Kind == plan.KindSecret && use.Name == secret && use.ByCluster && use.Task == n.Task
+				isThisSecret := use.Kind == plan.KindSecret && use.Name == secret
+				return isThisSecret && use.ByCluster && use.Task == n.Task
 			})
 			if reads {
 				warnings = append(warnings, fmt.Sprintf("--secret %s does not reach %s %q, which is in the cluster and reads the cluster's Secret %[1]q; "+

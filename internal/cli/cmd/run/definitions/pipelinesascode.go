@@ -196,5 +196,7 @@ func (d AnnotatedDefinition) localFile(root string) string {
 
 // IsExported reports whether an object was read from a cluster.
 func IsExported(o metav1.Object) bool {
-	return o.GetUID() != "" || o.GetResourceVersion() != "" || o.GetGeneration() != 0 || !o.GetCreationTimestamp().Time.IsZero()
+	hasIdentity := o.GetUID() != "" || !o.GetCreationTimestamp().Time.IsZero()
+	hasVersion := o.GetResourceVersion() != "" || o.GetGeneration() != 0
+	return hasIdentity || hasVersion
 }

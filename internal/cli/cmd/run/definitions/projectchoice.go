@@ -29,7 +29,8 @@ func checkProjectChoice(in *lint.Inputs, source Source) error {
 	found, runnable := candidates(in, choice)
 	var problems []string
 	for _, u := range in.Unidentified {
-		if choice == "" || isFile(u.File, choice) || choice == u.Name && !slices.ContainsFunc(found, IsRun) {
+		isChosenByName := choice == u.Name && !slices.ContainsFunc(found, IsRun)
+		if choice == "" || isFile(u.File, choice) || isChosenByName {
 			problems = append(problems, u.Problem)
 		}
 	}
@@ -63,7 +64,7 @@ func adviseOnChoice(in *lint.Inputs, runnable []*lint.Object, choice string) str
 		}
 	}
 	known := collect.Map(runnable, func(o *lint.Object) string { return uniqueName(in, o) })
-	similar := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return !strings.Contains(name, strings.ToLower(choice)) })
+	similar := collect.Filter(known, func(name string) bool { return strings.Contains(name, strings.ToLower(choice)) })
 	if nearest := yamlread.Nearest(choice, known); nearest != "" && len(similar) == 0 {
 		similar = []string{nearest}
 	}

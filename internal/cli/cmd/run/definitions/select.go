@@ -40,7 +40,7 @@ func candidates(in *lint.Inputs, choice string) (found, runnable []*lint.Object)
 		for _, o := range in.Objects {
 			if slices.Contains(kinds, o.Kind) {
 				runnable = append(runnable, o)
-				if !decided && (choice == "" || choice == NameOf(o) || strings.EqualFold(choice, choiceOf(o)) || isFile(o.File(), choice)) {
+				if !decided && (choice == "" || isNamedBy(o, choice)) {
 					found = append(found, o)
 				}
 			}
@@ -50,6 +50,11 @@ func candidates(in *lint.Inputs, choice string) (found, runnable []*lint.Object)
 		found = topLevel
 	}
 	return found, runnable
+}
+
+// isNamedBy reports whether choice is one of the ways to name o on the command line.
+func isNamedBy(o *lint.Object, choice string) bool {
+	return choice == NameOf(o) || strings.EqualFold(choice, choiceOf(o)) || isFile(o.File(), choice)
 }
 
 // isFile reports whether choice is the path of file, or the end of that path.
@@ -91,7 +96,9 @@ func Choices(source Source) (matching, all []Choice, err error) {
 	}
 	for _, o := range runnable {
 		choice := Choice{Name: uniqueName(in, o), Kind: o.Kind, File: o.File(), Problem: decodingError(o)}
-		if all = append(all, choice); slices.Contains(found, o) || source.Choice == "" && o.Kind == crds.KindPipeline && slices.Contains(unreferenced, o) {
+		all = append(all, choice)
+		isUnreferencedPipeline := o.Kind == crds.KindPipeline && slices.Contains(unreferenced, o)
+		if slices.Contains(found, o) || source.Choice == "" && isUnreferencedPipeline {
 			matching = append(matching, choice)
 		}
 	}
@@ -138,7 +145,7 @@ func withoutNested(in *lint.Inputs, objects []*lint.Object) []*lint.Object {
 			visit(o, &pipeline.Spec)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(objects), func(o *lint.Object) bool { return nested[o] })
+	return collect.Filter(objects, func(o *lint.Object) bool { return !nested[o] })
 }
 
 // PipelineSpecOf returns the spec of a Pipeline, or the one that a PipelineRun embeds. For any other object, the spec is empty.

@@ -61,7 +61,7 @@ func destination(dir string) (string, error) {
 // NTFS ignores trailing dots, trailing spaces and a ":stream" suffix. It also splits at backslashes and has short names such as git~1.
 func reserved(name string) bool {
 	name = strings.Map(func(r rune) rune {
-		if r >= 0x200c && r <= 0x200f || r >= 0x202a && r <= 0x202e || r >= 0x206a && r <= 0x206f || r == 0xfeff {
+		if isIgnoredByHFS(r) {
 			return -1
 		}
 		return r
@@ -74,6 +74,16 @@ func reserved(name string) bool {
 		}
 	}
 	return false
+}
+
+func isIgnoredByHFS(r rune) bool {
+	within := func(first, last rune) bool { return r >= first && r <= last }
+	switch {
+	case within(0x200c, 0x200f), within(0x202a, 0x202e), within(0x206a, 0x206f): // joiners, direction marks and shaping controls
+		return true
+	default:
+		return r == 0xfeff // the byte order mark
+	}
 }
 
 // gitDirs holds the paths of git directories that are not named .git. Git allows this: .git can be a symlink, or a file that holds the real path.

@@ -58,7 +58,10 @@ func (d *Downloader) Wrote(file string) bool {
 		return false
 	}
 	now, err := (&merge{buffer: make([]byte, 32<<10)}).read(file)
-	return err == nil && sameContent(written, now) && (now.Mode.IsDir() || now.Mode == written.Mode)
+	if err != nil || !sameContent(written, now) {
+		return false
+	}
+	return now.Mode.IsDir() || now.Mode == written.Mode
 }
 
 // Download copies files from a completed run's workspaces to the user's machine, once per --out flag. If one download fails, the others still run.

@@ -75,7 +75,11 @@ func (h *history) edited(file string, local *uploads.Entry) bool {
 	case known != nil && !isUnhashed(known):
 		return !sameContent(known, local)
 	}
-	return local != nil && local.ChangedAfter(h.start) && (!local.Mode.IsRegular() || !h.moved[local.Sum])
+	if local == nil || !local.ChangedAfter(h.start) {
+		return false
+	}
+	wasOnlyMoved := local.Mode.IsRegular() && h.moved[local.Sum]
+	return !wasOnlyMoved
 }
 
 // isUnhashed reports whether e is a file whose content is unknown, as in the listing of a repository that the run has cloned.
@@ -295,8 +299,14 @@ func (m *merge) read(name string) (*uploads.Entry, error) {
 }
 
 func sameContent(a, b *uploads.Entry) bool {
-	return a != nil && b != nil && a.Mode.Type() == b.Mode.Type() && a.Link == b.Link &&
-		(!a.Mode.IsRegular() || a.Sum == b.Sum && a.Sum != [sha256.Size]byte{})
+	if a == nil || b == nil {
+		return false
+	}
+	if a.Mode.Type() != b.Mode.Type() || a.Link != b.Link {
+		return false
+	}
+	hasSameSum := a.Sum == b.Sum && a.Sum != [sha256.Size]byte{}
+	return !a.Mode.IsRegular() || hasSameSum
 }
 
 // mergeMode applies the run's permission changes to the local file's mode. The arguments are the file as uploaded (base), as it is now (local) and

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/files/uploads"
 )
@@ -98,7 +99,7 @@ func (m *merge) writtenVersions(name string, all []version) []version {
 	if isUnhashed(base) {
 		base, _ = m.read(file) // without a base, every version counts as written
 	}
-	written := slices.DeleteFunc(slices.Clone(all), func(v version) bool { return sameContent(base, v.entry) })
+	written := collect.Filter(all, func(v version) bool { return !sameContent(base, v.entry) })
 	if len(written) == 0 {
 		return all[:1]
 	}

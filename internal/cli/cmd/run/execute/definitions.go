@@ -110,18 +110,21 @@ func (e *execution) followMoves(all []localDefinition, lookups []lookup) []local
 		}
 	}
 	return slices.DeleteFunc(all, func(d localDefinition) bool {
-		return d.version == nil && moved[d.latest] || d.latest == nil && moved[d.version]
+		movedIn := d.version == nil && moved[d.latest]
+		movedOut := d.latest == nil && moved[d.version]
+		return movedIn || movedOut
 	})
 }
 
 func (e *execution) checkDefinition(ctx context.Context, d localDefinition, runs []runspec.Run, lookups []lookup) (v verdict) {
 	version := cmp.Or(d.version, d.latest)
 	name := definitions.Describe(version)
-	matching := slices.DeleteFunc(slices.Clone(lookups), func(l lookup) bool { return !l.mayMean(version, e.client.Namespace) })
+	matching := collect.Filter(lookups, func(l lookup) bool { return l.mayMean(version, e.client.Namespace) })
 	// A guess is not enough to doubt a file that the command has read, but the cluster's copy is still compared.
-	likely := slices.DeleteFunc(slices.Clone(matching), func(l lookup) bool { return l.guessed && d.wasRead })
-	remote := slices.DeleteFunc(slices.Clone(likely), func(l lookup) bool { return l.inCluster.Name != "" })
-	isEdit := d.changed && (d.version == nil || d.latest == nil || !collect.Same(d.version.Typed, d.latest.Typed)) // of this object, not only of its file
+	likely := collect.Filter(matching, func(l lookup) bool { return !l.guessed || !d.wasRead })
+	remote := collect.Filter(likely, func(l lookup) bool { return l.inCluster.Name == "" })
+	isAddedOrRemoved := d.version == nil || d.latest == nil
+	isEdit := d.changed && (isAddedOrRemoved || !collect.Same(d.version.Typed, d.latest.Typed)) // of this object, not only of its file
 	const advice = "refer to it by name, and keep it in the directory of your Pipeline"
 	switch {
 	case d.latest == nil && len(likely) > 0:

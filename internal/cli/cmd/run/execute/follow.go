@@ -28,9 +28,10 @@ func (e *execution) follow(ctx context.Context) (runspec.Run, error) {
 		}
 	}
 	err := e.printLogs(ctx, target)
+	isFatal := errors.As(err, new(helperpod.StorageError)) || errors.As(err, new(logs.UnknownTaskError)) || errors.Is(err, logs.ErrUnreachable)
 	// With --debug, a log error is fatal while the run is unfinished, because paused steps are detected only through their logs.
-	if errors.As(err, new(helperpod.StorageError)) || errors.As(err, new(logs.UnknownTaskError)) || errors.Is(err, logs.ErrUnreachable) ||
-		err != nil && e.plan.Debug && !e.isDone(ctx) {
+	hidesPauses := err != nil && e.plan.Debug
+	if isFatal || hidesPauses && !e.isDone(ctx) {
 		return nil, err
 	}
 	warn(err)

@@ -69,5 +69,9 @@ func newLookup(kind, label, name string, remote crds.ResolverRef) lookup {
 
 func (l lookup) mayMean(o *lint.Object, runNamespace string) bool {
 	elsewhere := l.inCluster.Name != "" && o.Namespace != "" && o.Namespace != cmp.Or(l.inCluster.Namespace, runNamespace)
-	return !elsewhere && l.kind == o.Kind && o.Name != "" && (l.name == o.Name || l.name == "" && l.kind == crds.KindStepAction)
+	if elsewhere || l.kind != o.Kind || o.Name == "" {
+		return false
+	}
+	meansAnyStepAction := l.name == "" && l.kind == crds.KindStepAction
+	return l.name == o.Name || meansAnyStepAction
 }

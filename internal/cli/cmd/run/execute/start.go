@@ -86,8 +86,10 @@ func needsDefinition(p *plan.Plan, run metav1.Object) bool {
 		refers = run.Spec.TaskRef != nil
 	}
 	_, decided := run.GetAnnotations()[crds.AnnotationWorkspaceRepository]
-	return refers && !decided && !runspec.IsRerun(run) &&
-		slices.ContainsFunc(runspec.Bindings(run), func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil && p.Transfers(b.Name) })
+	if !refers || decided || runspec.IsRerun(run) {
+		return false
+	}
+	return slices.ContainsFunc(runspec.Bindings(run), func(b crds.WorkspaceBinding) bool { return b.VolumeClaimTemplate != nil && p.Transfers(b.Name) })
 }
 
 // start sets up the pending run, and starts it. If that fails or is interrupted, it deletes the run.

@@ -93,7 +93,8 @@ func (r Runner) awaitHelper(ctx context.Context, name string) (c cluster.Contain
 func (r Runner) CheckFilesKept(ctx context.Context, run metav1.Object, workspaces []string) error {
 	for _, workspace := range workspaces {
 		b := runspec.Binding(run, workspace)
-		if b == nil || b.PersistentVolumeClaim == nil || run.GetLabels()[crds.LabelUpload] == "" || strings.Contains(b.PersistentVolumeClaim.ClaimName, "$(") {
+		namesPVC := b != nil && b.PersistentVolumeClaim != nil && !strings.Contains(b.PersistentVolumeClaim.ClaimName, "$(")
+		if !namesPVC || run.GetLabels()[crds.LabelUpload] == "" {
 			continue
 		}
 		switch claim, err := cluster.Get[metav1.PartialObjectMetadata](ctx, r.Client, cluster.ResourceClaims, b.PersistentVolumeClaim.ClaimName); {

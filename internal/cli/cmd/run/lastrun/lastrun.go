@@ -141,7 +141,8 @@ func (h History) read(ctx context.Context) (runs []pastRun, _ error) {
 			return nil, fmt.Errorf("--failed: %w", err)
 		}
 		runs = append(runs, pastRun{run, hasAllTasks(line)})
-		if hasAllTasks(line) && !lacksOutcome(run.Task) && (len(run.Tasks) > 0 || run.Kind == crds.KindTaskRun) {
+		listsTasks := len(run.Tasks) > 0 || run.Kind == crds.KindTaskRun
+		if hasAllTasks(line) && !lacksOutcome(run.Task) && listsTasks {
 			break
 		}
 	}

@@ -146,7 +146,7 @@ func (e *embedder) embedTask(referrer *lint.Object, t *crds.PipelineTask, s scop
 	}
 	task := definition[crds.Task](local)
 	e.dropPipelineSteps(t, &task.Spec, s)
-	required := slices.DeleteFunc(slices.Clone(task.Spec.Params), func(p crds.ParamSpec) bool { return e.propagates && s.index[p.Name] != nil })
+	required := collect.Filter(task.Spec.Params, func(p crds.ParamSpec) bool { return !e.propagates || s.index[p.Name] == nil })
 	if err := checkPassedParams(local, required, t); err != nil {
 		return err
 	}
@@ -195,7 +195,8 @@ func (e *embedder) renameShadowedParams(local *lint.Object, t *crds.PipelineTask
 	for i := range t.TaskSpec.Params {
 		old := t.TaskSpec.Params[i]
 		isObject := defaulting.ParamType(old) == crds.ParamTypeObject // a passed object takes its missing keys from the default
-		if s.index[old.Name] == nil || old.Default == nil || passed[old.Name] && !isObject {
+		usesDefault := old.Default != nil && (!passed[old.Name] || isObject)
+		if s.index[old.Name] == nil || !usesDefault {
 			continue
 		}
 		name, specs := old.Name, indexParams(slices.Clone(t.TaskSpec.Params))
@@ -311,7 +312,8 @@ func (e *embedder) warnOfPipelineVariables(local *lint.Object, t *crds.PipelineT
 	eachReference([]any{body.Steps, body.StepTemplate, body.Sidecars, body.Volumes, body.Workspaces}, func(name string) {
 		own, _ := referencedParam(visible, name)
 		outer, _ := referencedParam(s.index, name)
-		if own == nil && outer != nil || strings.HasPrefix(name, "context.pipeline") || strings.HasPrefix(name, "tasks.") {
+		isPipelineParam := own == nil && outer != nil
+		if isPipelineParam || strings.HasPrefix(name, "context.pipeline") || strings.HasPrefix(name, "tasks.") {
 			e.warnf("%s uses $(%s), which is expanded only because the Task is embedded; pass it as a param", definitions.Describe(local), name)
 		}
 	})

@@ -25,7 +25,8 @@ func (p *Plan) separateTasks(written []crds.WorkspaceBinding, c git.Checkout) er
 			continue
 		}
 		users := slices.DeleteFunc(p.sourceTasks(p.Run, map[string]mount{name: {upload: name}}), func(t *sourceTask) bool { return !t.uses(name) })
-		isShared := wasEmptyDir && (len(users) > 1 || len(users) == 1 && (users[0].repeats || users[0].isPipeline))
+		oneUserHasSeveralPods := len(users) == 1 && (users[0].repeats || users[0].isPipeline)
+		isShared := wasEmptyDir && (len(users) > 1 || oneUserHasSeveralPods)
 		hasFiles := slices.Contains(p.Uploaded(), name) || b.PersistentVolumeClaim != nil
 		switch {
 		case b.EmptyDir != nil && p.Downloads(name):

@@ -23,7 +23,10 @@ func (p *Plan) selectFindings(set *definitions.Set) []*lint.Object {
 	used := usedObjects(set.Inputs, set.Target, p.args)
 	pipeline := cmp.Or(definitions.PipelineOf(set.Inputs, set.Target), set.Target)
 	p.reportOn(set, func(o *lint.Object, f lint.Finding) bool {
-		return used[o] && (o != pipeline || !isInOmittedTask(o, f.Field, p.args)) && !assumesDefaultTimeout(o, f)
+		if !used[o] || assumesDefaultTimeout(o, f) {
+			return false
+		}
+		return o != pipeline || !isInOmittedTask(o, f.Field, p.args)
 	}, aboutOtherRuns(set, used))
 	return slices.Collect(maps.Keys(used))
 }
@@ -63,7 +66,8 @@ func aboutOtherRuns(set *definitions.Set, used map[*lint.Object]bool) map[lint.F
 	for _, o := range set.Objects {
 		for _, f := range o.Findings {
 			if soFar, seen := other[f]; soFar || !seen { // the objects of one document can share a finding
-				other[f] = set.FromProject && !used[o] && (definitions.IsRun(o) || o.Kind == crds.KindPipeline && o.Typed != nil)
+				isAlternative := definitions.IsRun(o) || o.Kind == crds.KindPipeline && o.Typed != nil
+				other[f] = set.FromProject && !used[o] && isAlternative
 			}
 		}
 	}
@@ -108,7 +112,8 @@ func (a Arguments) bindsWorkspace(name string) bool {
 // assumesDefaultTimeout reports whether f may compare a timeout with the default of timeouts.pipeline, which the cluster may have changed.
 func assumesDefaultTimeout(o *lint.Object, f lint.Finding) bool {
 	run, ok := o.Typed.(*crds.PipelineRun)
-	return ok && (run.Spec.Timeouts == nil || run.Spec.Timeouts.Pipeline == nil) && timeoutField.MatchString(f.Field)
+	usesDefault := ok && (run.Spec.Timeouts == nil || run.Spec.Timeouts.Pipeline == nil)
+	return usesDefault && timeoutField.MatchString(f.Field)
 }
 
 var timeoutField = regexp.MustCompile(`^spec\.(timeouts\.(tasks|finally)|taskRunSpecs\[\d+\]\.timeout)$`)
@@ -202,7 +207,9 @@ func (w usageWalker) follow(referrer *lint.Object, ref nameRef, args Arguments) 
 	default:
 		kinds := []string{crds.KindPipelineRun, crds.KindTaskRun, crds.KindPipeline, crds.KindTask, crds.KindStepAction}
 		for _, o := range w.inputs.Objects {
-			if o.Name == ref.name && o.Typed == nil && !slices.Contains(kinds, o.Kind) || o.Name == "" && o.Kind == ref.kind {
+			hasMisspeltKind := o.Name == ref.name && o.Typed == nil && !slices.Contains(kinds, o.Kind)
+			lacksName := o.Name == "" && o.Kind == ref.kind
+			if hasMisspeltKind || lacksName {
 				w.used[o] = true
 			}
 		}

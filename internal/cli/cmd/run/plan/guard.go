@@ -56,8 +56,8 @@ func (p *Plan) mayReplaceUploads() (names []string, isEveryTask bool) {
 		return nil, false
 	}
 	tasks := p.sourceTasks(p.Run, p.uploadMounts())
-	exposed := slices.DeleteFunc(slices.Clone(tasks), func(t *sourceTask) bool {
-		return !slices.ContainsFunc(p.Directories(), func(s worktree.Source) bool {
+	exposed := collect.Filter(tasks, func(t *sourceTask) bool {
+		return slices.ContainsFunc(p.Directories(), func(s worktree.Source) bool {
 			return (t.uses(s.Workspace) || len(t.path) == 0) && !t.clonesBeside(s)
 		})
 	})
@@ -72,7 +72,8 @@ func (p *Plan) mayReplaceUploads() (names []string, isEveryTask bool) {
 // clonesBeside reports whether t is the catalog's git-clone, and its params name a directory that does not overlap an upload.
 func (t *sourceTask) clonesBeside(upload worktree.Source) bool {
 	c := t.asClone(wholeTask)
-	return t.isGitClone() && (c.workspace != upload.Workspace || !contains(c.dir, upload.Into) && !contains(upload.Into, c.dir))
+	overlaps := c.workspace == upload.Workspace && (contains(c.dir, upload.Into) || contains(upload.Into, c.dir))
+	return t.isGitClone() && !overlaps
 }
 
 // configureTasks gives the named tasks the settings guarded, and all others settings.
@@ -107,7 +108,7 @@ func isGitParameters(v corev1.EnvVar) bool { return v.Name == redirect.Parameter
 // withGitSettings returns a copy of template that has settings after the user's own, which may come from the template inherited.
 func withGitSettings(template, inherited *crds.PodTemplate, settings []git.Setting) *crds.PodTemplate {
 	own, written := *cmp.Or(template, &crds.PodTemplate{}), *cmp.Or(gitParameters(template), gitParameters(inherited), &corev1.EnvVar{})
-	own.Env = slices.DeleteFunc(slices.Clone(own.Env), isGitParameters)
+	own.Env = collect.Filter(own.Env, func(env corev1.EnvVar) bool { return !isGitParameters(env) })
 	if written.ValueFrom != nil { // Kubernetes expands a reference to an earlier variable
 		written.Name = "MILLRACE_" + written.Name
 		own.Env, written.Value = append(own.Env, written), "$("+written.Name+")"

@@ -28,7 +28,9 @@ func newMetadata(target *lint.Object, written *metav1.ObjectMeta) metav1.ObjectM
 		// Drop tekton.dev/pipeline and tekton.dev/task if they were derived from the exported run's name or its parent. The controller sets them again.
 		isChild := labels[crds.LabelPipelineRun] != ""
 		maps.DeleteFunc(labels, func(key, value string) bool {
-			return key == crds.LabelPipeline && isChild || (key == crds.LabelPipeline || key == crds.LabelTask) && value == written.Name
+			isFromParent := key == crds.LabelPipeline && isChild
+			isFromName := (key == crds.LabelPipeline || key == crds.LabelTask) && value == written.Name
+			return isFromParent || isFromName
 		})
 		for _, key := range append(parentKeys(), crds.AnnotationRelease, "tekton.dev/taskrunSpanContext") {
 			delete(labels, key)

@@ -66,7 +66,8 @@ func (p *Plan) Needs(getTask func(Need) *crds.TaskSpec) (all []Need, ofFirstTask
 		all = append(all, own...)
 		// A run that stays as written waits for its volumes and Secrets, which another program may create for it.
 		own = slices.DeleteFunc(own, func(n Need) bool {
-			return t.guarded || !t.hasPod || p.args.substitution == nil && n.Kind != KindServiceAccount
+			waitsForIt := p.args.substitution == nil && n.Kind != KindServiceAccount
+			return t.guarded || !t.hasPod || waitsForIt
 		})
 		if !t.final && !slices.ContainsFunc(tasks, t.follows) {
 			ofFirstTasks = append(ofFirstTasks, append(own, upFront...))

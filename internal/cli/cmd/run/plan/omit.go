@@ -22,18 +22,21 @@ func (a Arguments) omitsTasks() bool { return len(a.Skip)+len(a.Only) > 0 }
 
 // omits reports whether a task of the top-level pipeline is skipped, or left out by a flag or because the working tree replaces it.
 func (a Arguments) omits(task string) bool {
-	return a.omitsByFlag(task) || slices.Contains(a.skipped, task) || a.substitution != nil && a.substitution.tasksLeftOut[task]
+	isReplaced := a.substitution != nil && a.substitution.tasksLeftOut[task]
+	return a.omitsByFlag(task) || slices.Contains(a.skipped, task) || isReplaced
 }
 
 func (a Arguments) omitsByFlag(task string) bool {
-	return slices.Contains(a.Skip, task) || len(a.Only) > 0 && !slices.Contains(a.Only, task) && !slices.Contains(a.needed, task)
+	isSelected := len(a.Only) == 0 || slices.Contains(a.Only, task) || slices.Contains(a.needed, task)
+	return slices.Contains(a.Skip, task) || !isSelected
 }
 
 // omitTasks removes the tasks that --skip or --only leaves out, and applies --result. The argument owner is the local Pipeline or
 // PipelineRun that the run's pipelineSpec came from. Call omitTasks before any definitions are embedded in that spec.
 func (e *embedder) omitTasks(owner *lint.Object, run *crds.PipelineRun, args Arguments) error {
 	spec := run.Spec.PipelineSpec
-	if err := checkOmissions(owner, spec, args); err != nil || spec == nil || !args.omitsTasks() && args.substitution == nil {
+	mayOmit := args.omitsTasks() || args.substitution != nil
+	if err := checkOmissions(owner, spec, args); err != nil || spec == nil || !mayOmit {
 		return err
 	}
 	omitted := map[string]crds.PipelineTask{}

@@ -118,7 +118,7 @@ func New(in Input) (*Plan, error) {
 	if err != nil {
 		return p, err
 	}
-	if lintErrors := slices.DeleteFunc(slices.Clone(p.Findings), func(f lint.Finding) bool { return f.Severity != lint.Error }); len(lintErrors) > 0 {
+	if lintErrors := collect.Filter(p.Findings, func(f lint.Finding) bool { return f.Severity == lint.Error }); len(lintErrors) > 0 {
 		e.missing = append(e.missing, errors.New("nothing was created; fix the errors above"))
 		// Unknown fields do not keep the first attempt in a repository from finding what else is missing.
 		if in.WorkingTree == nil || slices.ContainsFunc(lintErrors, func(f lint.Finding) bool { return f.Rule != lint.RuleUnknownField }) {

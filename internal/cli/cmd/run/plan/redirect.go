@@ -45,7 +45,10 @@ func (t *sourceTask) namesRepository(c git.Checkout) bool { return len(spellings
 
 // mayClone is false only if nothing suggests that t gets its source from a server.
 func (t *sourceTask) mayClone(c git.Checkout) bool {
-	return t.isPipeline || t.namesRepository(c) || cloneWords.MatchString(t.allText()) || paramLike(t.params, urlParam) != ""
+	if t.isPipeline || t.namesRepository(c) {
+		return true
+	}
+	return cloneWords.MatchString(t.allText()) || paramLike(t.params, urlParam) != ""
 }
 
 // branchesIn returns those of the branches, of main and of master that text names, also in the form origin/NAME or refs/heads/NAME.
@@ -63,7 +66,9 @@ func branchesIn(text string, branches ...string) (names []string) {
 func (p *Plan) addRepository(in *Input) {
 	source, c := in.Repository(), cmp.Or(in.Uploaded, &git.Checkout{})
 	tasks := slices.DeleteFunc(p.sourceTasks(p.Run, nil), func(t *sourceTask) bool { return !t.mayClone(*c) })
-	if source == nil || len(tasks) == 0 || p.args.AllowClone && len(p.Uploads) > 0 || runspec.IsRerun(p.Run) {
+	hasClone := source != nil && len(tasks) > 0
+	clonesBesideUpload := p.args.AllowClone && len(p.Uploads) > 0
+	if !hasClone || clonesBesideUpload || runspec.IsRerun(p.Run) {
 		return
 	}
 	r := &gitdir.Redirect{IsDefault: true, AllowPush: p.args.AllowPush}

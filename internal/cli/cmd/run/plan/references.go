@@ -123,7 +123,8 @@ func (e *embedder) warnOfRemoteDefinitions(target, pipeline *lint.Object) {
 			isLoaded := slices.ContainsFunc(e.Definitions.Objects, func(o *lint.Object) bool {
 				return strings.HasSuffix(filepath.ToSlash(o.File()), filepath.ToSlash(filepath.Clean(d.Location)))
 			})
-			if d.Kind == ref.Kind && ref.Namespace == "" && (hubName == ref.Name || strings.Contains(d.Location, "/") && !isLoaded) {
+			mayDefineIt := hubName == ref.Name || strings.Contains(d.Location, "/") && !isLoaded
+			if d.Kind == ref.Kind && ref.Namespace == "" && mayDefineIt {
 				locations = append(locations, fmt.Sprintf("%s (%s)", d.Location, d.Annotation))
 				if strings.Contains(d.Location, "://") && strings.Contains(d.Location, "/"+ref.Name) {
 					e.plan.unresolved[i].URL = d.Location
@@ -154,7 +155,9 @@ func (e *embedder) checkPlaceholders() (err error) {
 	_, missing := e.Definitions.Unmask(jsonOf(e.plan.Run))
 	for _, name := range missing {
 		advice := placeholderAdvice(name)
-		if s := e.plan.args.substitution; s != nil && s.facts.commit == "" && name == "revision" && e.Definitions.PipelinesAsCode {
+		s := e.plan.args.substitution
+		hasNoCommit := s != nil && s.facts.commit == ""
+		if hasNoCommit && name == "revision" && e.Definitions.PipelinesAsCode {
 			advice = "your files are in no git repository, so run git init, or " + advice
 		}
 		if e.WorkingTree != nil && strings.Contains(name, "files.") {

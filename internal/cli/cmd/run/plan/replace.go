@@ -123,11 +123,13 @@ func (p *planner) clonesToReplace() ([]clone, error) {
 
 // needsUpload reports whether the catalog's git-clone cannot run, or would delete what the user wants in its workspace.
 func (p *planner) needsUpload(c clone) bool {
-	if p.facts.commit == "" || slices.Contains(p.plan.Uploaded(), c.workspace) || len(p.args.Caches) > 0 && len(p.plan.Uploads) == 0 {
+	cachesLackUpload := len(p.args.Caches) > 0 && len(p.plan.Uploads) == 0
+	if p.facts.commit == "" || slices.Contains(p.plan.Uploaded(), c.workspace) || cachesLackUpload {
 		return true
 	}
 	fromHub := slices.ContainsFunc(p.args.FromHub, func(flag string) bool { return strings.HasPrefix(flag+"=", c.task.ref.Name+"=") })
-	return c.task.spec == nil && c.task.ref.Name != "" && !fromHub && p.IsMissing != nil && p.IsMissing(c.task.ref)
+	needsClusterTask := c.task.spec == nil && c.task.ref.Name != "" && !fromHub
+	return needsClusterTask && p.IsMissing != nil && p.IsMissing(c.task.ref)
 }
 
 // namedClones returns the tasks and steps that --clone-task names.
@@ -164,7 +166,8 @@ func (p *planner) replace(c clone) error {
 		return nil
 	}
 	for _, earlier := range p.tasks { // such a task may empty the directory for the clone
-		if t.follows(earlier) && earlier.uses(c.workspace) && p.runs(earlier) && !p.args.AllowUntested {
+		usesWorkspaceFirst := t.follows(earlier) && earlier.uses(c.workspace) && p.runs(earlier)
+		if usesWorkspaceFirst && !p.args.AllowUntested {
 			return fmt.Errorf("%s uses the workspace %q before %s, and would find the upload there; pass --skip %s, or --allow-untested if it keeps the files",
 				earlier, c.workspace, c, earlier.path[0])
 		}

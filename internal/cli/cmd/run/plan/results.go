@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
 	"millrace/internal/api/reference"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/engine/variables"
@@ -101,7 +102,9 @@ func (s *resultSupplier) keepResultOrder() {
 		outside := *t
 		outside.Description, outside.PipelineSpec = "", nil
 		eachReference(outside, func(name string) {
-			if ref, variable, _ := s.parse(name); variable != "" && ref.Task != "" && ref.Task != t.Name && !s.plan.args.omits(ref.Task) {
+			ref, variable, _ := s.parse(name)
+			isOfOtherTask := variable != "" && ref.Task != "" && ref.Task != t.Name
+			if isOfOtherTask && !s.plan.args.omits(ref.Task) {
 				appendOnce(&t.RunAfter, ref.Task)
 			}
 		})
@@ -136,7 +139,7 @@ func (s *resultSupplier) rewriteDefaults(replace replacer) {
 	}
 	u := usageByTasks(s.spec)
 	u.scan(s.spec.Workspaces, nil)
-	defaulted := slices.DeleteFunc(slices.Clone(params), func(p crds.ParamSpec) bool { return p.Default == nil || runspec.HasParam(s.spec.Params, p.Name) })
+	defaulted := collect.Filter(params, func(p crds.ParamSpec) bool { return p.Default != nil && !runspec.HasParam(s.spec.Params, p.Name) })
 	u.scanDefaults(defaulted)
 	for _, p := range defaulted {
 		if u.params[p.Name] {
@@ -333,8 +336,9 @@ func (s *resultSupplier) fillPipelineResults() {
 	pipeline.Results = slices.DeleteFunc(pipeline.Results, func(result crds.PipelineResult) (hasVariable bool) {
 		reference.EachOf(result.Value, func(name string) {
 			_, variable, _ := s.parse(name)
-			w := s.wanted[variable]
-			hasVariable = hasVariable || w != nil && w.value != nil && mentions(w.value, "$")
+			if w := s.wanted[variable]; w != nil && w.value != nil && mentions(w.value, "$") {
+				hasVariable = true
+			}
 		})
 		if hasVariable {
 			s.warnf("the pipeline result %q is left out, because the $ in a value of --result could start a variable there", result.Name)

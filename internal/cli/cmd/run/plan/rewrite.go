@@ -96,7 +96,10 @@ func referencedParam(specs paramIndex, variable string) (spec *crds.ParamSpec, s
 	}
 	v, ok := reference.Of("params", variable)
 	spec = specs[v.Name]
-	if !ok || spec == nil || strings.HasPrefix(v.Rest, ".") && defaulting.ParamType(*spec) != crds.ParamTypeObject {
+	if !ok || spec == nil {
+		return nil, ""
+	}
+	if selectsKey := strings.HasPrefix(v.Rest, "."); selectsKey && defaulting.ParamType(*spec) != crds.ParamTypeObject {
 		return nil, ""
 	}
 	return spec, v.Rest

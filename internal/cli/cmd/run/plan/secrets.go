@@ -86,7 +86,9 @@ func renameSecret(run metav1.Object, name string, secret *corev1.Secret) (found 
 					params[from] = true
 				} else if value == name {
 					parent[field], found = secret.Name, true
-					if key, _ := parent["key"].(string); key != "" && parent["optional"] != true && secret.Data[key] == nil && !strings.Contains(key, "$(") {
+					key, _ := parent["key"].(string)
+					isRequired := key != "" && parent["optional"] != true
+					if isRequired && secret.Data[key] == nil && !strings.Contains(key, "$(") {
 						err = fmt.Errorf("a step also needs the key %q; add --secret %s/%[1]s=env:VARIABLE", key, name)
 					}
 				}
@@ -100,8 +102,14 @@ func renameSecret(run metav1.Object, name string, secret *corev1.Secret) (found 
 // NamesSecret reports whether a definition, as decoded JSON, refers to the Secret called name. With byDefault, a param's default counts too.
 func NamesSecret(definition map[string]any, name string, byDefault bool) (found bool) {
 	runspec.EachObject(definition["spec"], "", func(path string, fields map[string]any) {
-		found = found || secretField.MatchString(path) && (fields["name"] == name || fields["secretName"] == name) ||
-			byDefault && strings.HasSuffix(path, ".params") && (fields["default"] == name || fields["value"] == name)
+		isNamed := fields["name"] == name || fields["secretName"] == name
+		isParamValue := fields["default"] == name || fields["value"] == name
+		switch {
+		case isNamed && secretField.MatchString(path):
+			found = true
+		case isParamValue && byDefault && strings.HasSuffix(path, ".params"):
+			found = true
+		}
 	})
 	return found
 }

@@ -143,18 +143,18 @@ func (p *Plan) NotFullRun() []string {
 		}
 	}
 	line := "Not a full run: --failed selected only " + strings.Join(failed, ", ")
-	needed := slices.DeleteFunc(slices.Clone(p.args.needed), func(task string) bool { return p.args.omits(task) || slices.Contains(p.args.finally, task) })
+	needed := collect.Filter(p.args.needed, func(task string) bool { return !p.args.omits(task) && !slices.Contains(p.args.finally, task) })
 	if len(needed) > 0 {
 		line += ", after " + strings.Join(needed, ", ")
 	}
-	if finally := slices.DeleteFunc(slices.Clone(p.args.finally), p.args.omits); len(finally) > 0 {
+	if finally := collect.Filter(p.args.finally, func(task string) bool { return !p.args.omits(task) }); len(finally) > 0 {
 		line += ", and finally " + strings.Join(finally, ", ")
 	}
 	return append(collect.Map(p.args.leftOutNotes, func(note string) string { return "Left out: " + note }), line)
 }
 
 func selectorsOf(all []runspec.Selector, task string) []runspec.Selector {
-	return slices.DeleteFunc(slices.Clone(all), func(s runspec.Selector) bool { return s.Task() != task })
+	return collect.Filter(all, func(s runspec.Selector) bool { return s.Task() == task })
 }
 
 // narrowMatrices removes the combinations that the flags leave out. Call it after --result is applied, because a matrix can use those values.
@@ -248,11 +248,13 @@ func matrixOf(run *crds.PipelineRunSpec, values variables.Set, t *crds.PipelineT
 
 // dropOptionalOutputs removes the optional outputs whose workspace no remaining task uses.
 func (p *Plan) dropOptionalOutputs() {
-	p.Outputs = slices.DeleteFunc(slices.Clone(p.Outputs), func(o Output) bool {
-		unused := o.Optional && runspec.Binding(p.Run, o.Workspace) == nil
-		if unused {
+	var kept []Output
+	for _, o := range p.Outputs {
+		if o.Optional && runspec.Binding(p.Run, o.Workspace) == nil {
 			p.Notes = append(p.Notes, fmt.Sprintf("Not downloading the saved --out %s, because no task that runs uses that workspace", o))
+		} else {
+			kept = append(kept, o)
 		}
-		return unused
-	})
+	}
+	p.Outputs = kept
 }

@@ -26,7 +26,8 @@ func (a Arguments) binds(workspace string) bool {
 // encloses reports whether inner binds the same directory of a PVC as outer, or one below it.
 func encloses(outer, inner crds.WorkspaceBinding) bool {
 	a, b := outer.PersistentVolumeClaim, inner.PersistentVolumeClaim
-	return a != nil && b != nil && a.ClaimName == b.ClaimName && contains(path.Clean(outer.SubPath), path.Clean(inner.SubPath))
+	isSamePVC := a != nil && b != nil && a.ClaimName == b.ClaimName
+	return isSamePVC && contains(path.Clean(outer.SubPath), path.Clean(inner.SubPath))
 }
 
 // enclosingMounts maps each workspace that -w leaves as written to one that encloses it: an uploaded one, or else the outermost.
@@ -37,8 +38,8 @@ func (p *Plan) enclosingMounts(written []crds.WorkspaceBinding) map[string]mount
 		if inner.PersistentVolumeClaim == nil || p.args.binds(inner.Name) || isUploaded(inner) {
 			continue
 		}
-		enclosing := slices.DeleteFunc(slices.Clone(written), func(b crds.WorkspaceBinding) bool {
-			return !encloses(b, inner) || p.args.binds(b.Name) && !isUploaded(b)
+		enclosing := collect.Filter(written, func(b crds.WorkspaceBinding) bool {
+			return encloses(b, inner) && (!p.args.binds(b.Name) || isUploaded(b))
 		})
 		outer := slices.MinFunc(collect.Prefer(enclosing, isUploaded), func(a, b crds.WorkspaceBinding) int { return len(a.SubPath) - len(b.SubPath) })
 		below := strings.TrimPrefix(path.Join("/", inner.SubPath), path.Join("/", outer.SubPath))

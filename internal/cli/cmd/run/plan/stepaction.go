@@ -74,7 +74,9 @@ func (p *actionParams) spreadArrays(list []string) (out []string) {
 	for _, item := range list {
 		variable, _ := reference.Whole(item)
 		spec, selector := referencedParam(p.specs, variable)
-		if spec == nil || p.values[spec.Name].Type != crds.ParamTypeArray || selector != "" && selector != "[*]" {
+		isArray := spec != nil && p.values[spec.Name].Type == crds.ParamTypeArray
+		isWhole := selector == "" || selector == "[*]"
+		if !isArray || !isWhole {
 			out = append(out, item)
 			continue
 		}
@@ -109,7 +111,10 @@ func (p *actionParams) selectValue(spec *crds.ParamSpec, v reference.Variable) (
 			v.Rest = "[" + rest
 		}
 		i, ok := v.Index()
-		if !ok || i < 0 || i >= len(value.ArrayVal) || !asWritten && slices.ContainsFunc(value.ArrayVal[:i+1], p.isArrayReference) {
+		if !ok || i < 0 || i >= len(value.ArrayVal) {
+			return "", false
+		}
+		if mayShift := !asWritten && slices.ContainsFunc(value.ArrayVal[:i+1], p.isArrayReference); mayShift {
 			return "", false
 		}
 		return value.ArrayVal[i], true
@@ -145,5 +150,6 @@ func (p *actionParams) lacksKey(variable, key string) bool {
 func (p *actionParams) isArrayReference(element string) bool {
 	variable, _ := reference.Whole(element)
 	spec, selector := referencedParam(p.taskParams, variable)
-	return strings.HasSuffix(variable, "[*]") || spec != nil && selector == "" && defaulting.ParamType(*spec) == crds.ParamTypeArray
+	isArrayParam := spec != nil && selector == "" && defaulting.ParamType(*spec) == crds.ParamTypeArray
+	return strings.HasSuffix(variable, "[*]") || isArrayParam
 }

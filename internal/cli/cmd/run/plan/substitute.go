@@ -131,7 +131,8 @@ func (s *substitution) noteStepResults(t *sourceTask, i int, args *Arguments) {
 	}
 	eachReference(t.spec.Steps, func(variable string) {
 		result, ok := strings.CutPrefix(variable, prefix)
-		if _, done := s.stepResults[task][variable]; !ok || done || len(t.path) > 0 && args.omitsByFlag(task) {
+		isTaskOmitted := len(t.path) > 0 && args.omitsByFlag(task)
+		if _, done := s.stepResults[task][variable]; !ok || done || isTaskOmitted {
 			return
 		}
 		flag, value := t.stepName(i)+"."+result+"=", s.facts.result(result)
@@ -149,7 +150,11 @@ func (s *substitution) noteStepResults(t *sourceTask, i int, args *Arguments) {
 
 // replaces reports whether ref refers to a task or a result that the working tree replaces.
 func (s *substitution) replaces(ref reference.Task) bool {
-	return s != nil && (s.tasksLeftOut[ref.Task] || ref.Kind == reference.Result && s.lostResults[ref.Task+"."+ref.Result])
+	if s == nil {
+		return false
+	}
+	isLostResult := ref.Kind == reference.Result && s.lostResults[ref.Task+"."+ref.Result]
+	return s.tasksLeftOut[ref.Task] || isLostResult
 }
 
 // supplyResult gives w a value from the git checkout, if w belongs to a replaced clone and --result has not set it.
@@ -237,7 +242,8 @@ func (e *embedder) supplyInputs(d declarations, params *crds.Params, bindings *[
 	e.missing = append(e.missing, s.problems...)
 	for _, p := range d.params {
 		value := cmp.Or(s.facts.value(p.Name), s.params[p.Name])
-		if value == "" || runspec.HasParam(*params, p.Name) || defaulting.ParamType(p) != crds.ParamTypeString || len(p.Enum) > 0 {
+		acceptsAnyString := defaulting.ParamType(p) == crds.ParamTypeString && len(p.Enum) == 0
+		if value == "" || runspec.HasParam(*params, p.Name) || !acceptsAnyString {
 			continue
 		}
 		if p.Default != nil && s.cloneBytes > 0 { // git clone --branch accepts no commit
@@ -272,6 +278,7 @@ func (e *embedder) supplyWorkspace(w crds.PipelineWorkspaceDeclaration, bindings
 		_, placeholders = e.Definitions.Unmask((*bindings)[i].Secret.SecretName)
 	}
 	isRequired, clones := i < 0 && !w.Optional, s.cloneBytes > 0
+	mayStartEmpty := (clones || scratchWorkspace.MatchString(w.Name)) && !settingsWorkspace.MatchString(w.Name)
 	switch {
 	case w.Optional && len(placeholders) > 0:
 		*bindings = slices.Delete(*bindings, i, i+1)
@@ -280,7 +287,7 @@ func (e *embedder) supplyWorkspace(w crds.PipelineWorkspaceDeclaration, bindings
 		(*bindings)[i] = emptyLogin(w.Name)
 	case clones && isRequired && e.isOnlyGitLogin(w.Name):
 		*bindings = append(*bindings, emptyLogin(w.Name))
-	case isRequired && (clones || scratchWorkspace.MatchString(w.Name)) && !settingsWorkspace.MatchString(w.Name):
+	case isRequired && mayStartEmpty:
 		binding, _ := parseBinding(w.Name, newPVC(s.cloneBytes))
 		*bindings = append(*bindings, binding)
 		appendOnce(&s.supplied, "-w "+w.Name+"="+newPVC(s.cloneBytes))

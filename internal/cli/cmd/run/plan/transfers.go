@@ -167,7 +167,8 @@ func (p *Plan) keepCaches() error {
 
 func keepCache(s *worktree.Source, dir string) error {
 	inVolume := path.Join(s.Into, dir)
-	if path.IsAbs(dir) || !filepath.IsLocal(inVolume) || inVolume == "." || uploads.Within(s.Into, inVolume) {
+	isInWorkspace := !path.IsAbs(dir) && filepath.IsLocal(inVolume) && inVolume != "."
+	if !isInWorkspace || uploads.Within(s.Into, inVolume) {
 		return fmt.Errorf("name a directory inside the workspace, by its path from %s, such as node_modules", s.Dir)
 	}
 	if slices.Contains(strings.Split(dir, "/"), ".git") {

@@ -34,6 +34,8 @@ func (p *planner) upload(c clone) error {
 		return nil
 	}
 	tree, i := p.WorkingTree.Source, slices.Index(p.plan.Uploaded(), c.workspace)
+	isCustomClone := c.task != nil && !c.task.isGitClone()
+	isDestinationGuessed := c.dir == "." && (isCustomClone || len(p.args.Skip) > 0)
 	switch flag := slices.IndexFunc(p.Workspaces, func(flag string) bool { return strings.HasPrefix(flag, c.workspace+"=") }); {
 	case i >= 0:
 	case flag >= 0:
@@ -41,7 +43,7 @@ func (p *planner) upload(c clone) error {
 			p.Workspaces[flag], c, orAsWritten)
 	case p.WorkingTree.Err != nil:
 		return fmt.Errorf("-w %s=%s: %w", c.workspace, tree.Dir, p.WorkingTree.Err)
-	case c.dir == "." && (c.task != nil && !c.task.isGitClone() || len(p.args.Skip) > 0) && p.missingDirectory(c.workspace) != "":
+	case isDestinationGuessed && p.missingDirectory(c.workspace) != "":
 		return fmt.Errorf("a task uses %s in workspace %q, which your files lack; "+
 			"pass -w %[2]s=%[3]s,into=%[1]s if the clone went there, or else -w %[2]s=%[3]s",
 			p.missingDirectory(c.workspace), c.workspace, tree.Dir)
@@ -85,7 +87,9 @@ func (p *planner) missingDirectory(workspace string) string {
 		for name, m := range t.mounts {
 			dir, _, _ := strings.Cut(t.onlyPathIn(name, wholeTask), "/")
 			isLocal := slices.ContainsFunc(p.WorkingTree.Source.Tree.Entries, func(e uploads.Entry) bool { return e.Name == dir })
-			if m.upload == workspace && m.subPath == "" && p.runs(t) && dir != "" && !isLocal {
+			mountsRoot := m.upload == workspace && m.subPath == ""
+			isMissing := dir != "" && !isLocal
+			if mountsRoot && p.runs(t) && isMissing {
 				return dir
 			}
 		}
@@ -107,7 +111,7 @@ func (p *planner) uploadWithoutClone() error {
 	if len(p.plan.Uploads) > 0 {
 		return nil
 	}
-	candidates := slices.DeleteFunc(slices.Clone(p.workspaces), func(name string) bool { return !p.mayHoldSource(name) })
+	candidates := collect.Filter(p.workspaces, p.mayHoldSource)
 	candidates = collect.Prefer(candidates, sourceWorkspace.MatchString)
 	switch {
 	case len(candidates) == 0:
@@ -125,8 +129,9 @@ func (p *planner) uploadWithoutClone() error {
 }
 
 func (p *planner) mayHoldSource(workspace string) bool {
-	if p.binds(workspace) || settingsWorkspace.MatchString(workspace) || scratchWorkspace.MatchString(workspace) ||
-		!slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return t.uses(workspace) }) {
+	isForOtherFiles := settingsWorkspace.MatchString(workspace) || scratchWorkspace.MatchString(workspace)
+	isUsed := slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return t.uses(workspace) })
+	if p.binds(workspace) || isForOtherFiles || !isUsed {
 		return false
 	}
 	i := slices.IndexFunc(p.bindings, func(b crds.WorkspaceBinding) bool { return b.Name == workspace })

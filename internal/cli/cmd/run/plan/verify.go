@@ -106,10 +106,13 @@ func (p *Plan) UnusedEdits(runs []runspec.Run, inFile func(*lint.Object) bool, b
 			used = append(used, referenced.Objects...)
 		}
 		return lookedUp || slices.ContainsFunc(used, func(o *lint.Object) bool { // the command may have read the file through a pipe or a symlink
-			return o.Kind == after.Kind && o.Name == after.Name && (inFile(o) || collect.Same(o.Typed, after.Typed))
+			hasSameName := o.Kind == after.Kind && o.Name == after.Name
+			return hasSameName && (inFile(o) || collect.Same(o.Typed, after.Typed))
 		})
 	}
-	if before == nil && !isUsed(Arguments{}) || before != nil && collect.Same(before.Typed, after.Typed) {
+	isNewAndUnused := before == nil && !isUsed(Arguments{})
+	isUnchanged := before != nil && collect.Same(before.Typed, after.Typed)
+	if isNewAndUnused || isUnchanged {
 		return nil
 	}
 	args, isNew := p.args, before == nil
@@ -181,7 +184,7 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 			}
 		}
 	}
-	unused := slices.DeleteFunc(slices.Clone(e.Definitions.Objects), func(o *lint.Object) bool { return o.Name == "" || !copies[nameRef{o.Kind, o.Name}] })
+	unused := collect.Filter(e.Definitions.Objects, func(o *lint.Object) bool { return o.Name != "" && copies[nameRef{o.Kind, o.Name}] })
 	if len(unused) > 0 {
 		e.plan.doubts = append(e.plan.doubts, fmt.Sprintf("the run in %s has its own copy of the definitions in %s, so your edits there do not apply; "+
 			"leave that run out of -f, or name the definition to run", target.Position(), collect.List(collect.Map(unused, (*lint.Object).Position))))

@@ -125,7 +125,8 @@ func (p *planner) keepSourceOfOnly() {
 		for _, m := range named.mounts {
 			i := slices.IndexFunc(p.tasks, func(t *sourceTask) bool {
 				hasURL := t.namesRepository(p.WorkingTree.Checkout) || t.isGitClone()
-				return (named.follows(t) || named.final && !t.final) && t.uses(m.upload) && hasURL
+				runsEarlier := named.follows(t) || named.final && !t.final
+				return runsEarlier && t.uses(m.upload) && hasURL
 			})
 			if i >= 0 && !p.runs(p.tasks[i]) {
 				p.args.needed, p.kept = append(slices.Clip(p.args.needed), p.tasks[i].path[0]), append(p.kept, p.tasks[i].path[0])
@@ -140,7 +141,8 @@ func (p *planner) runs(t *sourceTask) bool { return len(t.path) == 0 || !p.args.
 // checkRemainingTasks returns an error if leaving out the clone has left nothing to run.
 func (p *planner) checkRemainingTasks() error {
 	hasTask := slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.runs(t) && !t.final })
-	lostAllTasks := !hasTask && len(p.args.Only) == 0 && slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.tasksLeftOut[t.name()] && !t.final })
+	lostTask := slices.ContainsFunc(p.tasks, func(t *sourceTask) bool { return p.tasksLeftOut[t.name()] && !t.final })
+	lostAllTasks := lostTask && !hasTask && len(p.args.Only) == 0
 	lostAllSteps := len(p.steps[""]) > 0 && len(p.steps[""]) == len(p.tasks[0].spec.Steps)
 	switch {
 	case !lostAllTasks && !lostAllSteps:

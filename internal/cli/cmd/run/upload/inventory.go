@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/cmd/run/helperpod"
 )
@@ -54,10 +55,13 @@ func (u *claimUser) uses(claim string) bool {
 
 // writesTo reports whether the run may still change a PVC's files, and has not been told to stop.
 func (u *claimUser) writesTo(claim string) bool {
-	return u.uses(claim) && u.Status.CompletionTime == nil && u.DeletionTimestamp == nil && !strings.Contains(u.Spec.Status, "Cancelled") &&
-		!slices.ContainsFunc(u.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
-			return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim && b.PersistentVolumeClaim.ReadOnly
-		})
+	isStopping := u.DeletionTimestamp != nil || strings.Contains(u.Spec.Status, "Cancelled")
+	if !u.uses(claim) || u.Status.CompletionTime != nil || isStopping {
+		return false
+	}
+	return !slices.ContainsFunc(u.Spec.Workspaces, func(b crds.WorkspaceBinding) bool {
+		return b.PersistentVolumeClaim != nil && b.PersistentVolumeClaim.ClaimName == claim && b.PersistentVolumeClaim.ReadOnly
+	})
 }
 
 // An inventory holds the PVCs that "millrace run" has created in a namespace, latest run first, and the runs that may use them.
@@ -80,8 +84,8 @@ func (v *Volumes) takeInventory(ctx context.Context) *inventory {
 		return &inventory{}
 	}
 	sortClaims(claims, runs)
-	temporary := slices.DeleteFunc(slices.Clone(claims), func(claim *metav1.PartialObjectMetadata) bool {
-		return !labels.Set(claim.Labels).Has(crds.LabelTemporary)
+	temporary := collect.Filter(claims, func(claim *metav1.PartialObjectMetadata) bool {
+		return labels.Set(claim.Labels).Has(crds.LabelTemporary)
 	})
 	isOwn := func(key string) bool {
 		return slices.ContainsFunc(v.sources, func(s source) bool { return s.Key == key })
@@ -126,8 +130,10 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, is
 	unfinished := func(run *claimUser) bool { return run.Status.CompletionTime == nil }
 	for _, claim := range claims {
 		owner := ownerOf(claim, runs)
-		users := slices.DeleteFunc(slices.Clone(runs), func(run *claimUser) bool { return !run.uses(claim.Name) && !metav1.IsControlledBy(claim, run) })
-		if owner == nil || unfinished(owner) || len(users) == 0 || slices.ContainsFunc(users, unfinished) {
+		users := collect.Filter(runs, func(run *claimUser) bool { return run.uses(claim.Name) || metav1.IsControlledBy(claim, run) })
+		isOwnerDone := owner != nil && !unfinished(owner)
+		areUsersDone := len(users) > 0 && !slices.ContainsFunc(users, unfinished)
+		if !isOwnerDone || !areUsersDone {
 			continue
 		}
 		last := slices.MaxFunc(users, func(a, b *claimUser) int {
@@ -135,7 +141,9 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, is
 		})
 		outcome, _ := last.Status.Conditions.Get(crds.ConditionSucceeded)
 		key := recordOf(claim).uploader()
-		replaceable := key != "" && isOwn(key) || key == "" && now.Sub(last.Status.CompletionTime.Time) >= unattributedLifetime
+		isAbandoned := key == "" && now.Sub(last.Status.CompletionTime.Time) >= unattributedLifetime
+		replaceable := key != "" && isOwn(key) || isAbandoned
+		holdsFailure := outcome.Status != corev1.ConditionTrue && owner.Labels[crds.LabelUploading] == "" && claim.Labels[crds.LabelTemporary] != superseded
 		group := fmt.Sprint(owner.GenerateName, key, strings.Contains(last.Spec.Status, "Cancelled")) // cancelled runs must not displace a failed one
 		switch cleanup, kept := owner.Annotations[crds.AnnotationAutoCleanupPVC], failures[group]; {
 		case !replaceable && cleanup != "true":
@@ -143,8 +151,7 @@ func expiredClaims(claims []*metav1.PartialObjectMetadata, runs []*claimUser, is
 			expired = append(expired, claim)
 		case cleanup == "false", slices.Contains(kept, owner.UID):
 		case claim.Labels[crds.LabelTemporary] == awaitingDownload && now.Sub(last.Status.CompletionTime.Time) < helperpod.Timeout:
-		case cleanup != "true" && outcome.Status != corev1.ConditionTrue && owner.Labels[crds.LabelUploading] == "" && len(kept) < keptFailures &&
-			claim.Labels[crds.LabelTemporary] != superseded:
+		case cleanup != "true" && holdsFailure && len(kept) < keptFailures:
 			failures[group] = append(kept, owner.UID)
 		default:
 			expired = append(expired, claim)

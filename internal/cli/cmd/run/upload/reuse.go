@@ -90,19 +90,20 @@ func sourceKey(s *source) string { return identity.Key(s.Root, s.Workspace, s.In
 func (v *Volumes) reuseClaims(ctx context.Context, run metav1.Object, source *source, found *inventory) error {
 	for _, claim := range found.claims {
 		r := recordOf(claim)
-		if r.Key == "" || r.Key != source.Key ||
-			claim.DeletionTimestamp != nil || ownerOf(claim, found.runs) == nil || // the garbage collector deletes a PVC without an owner
-			slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.writesTo(claim.Name) }) {
+		holdsSource := r.Key != "" && r.Key == source.Key
+		isBeingDeleted := claim.DeletionTimestamp != nil || ownerOf(claim, found.runs) == nil // the garbage collector deletes a PVC without an owner
+		if !holdsSource || isBeingDeleted || slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.writesTo(claim.Name) }) {
 			continue
 		}
 		if source.seed == "" {
 			source.Skip = max(r.Skip-1, 0)
 		}
 		// A run must be able to tell that its files are gone. It cannot if it has no upload, or if the clock was set back since.
-		unaware := claim.Labels[crds.LabelUpload] >= run.GetLabels()[crds.LabelUpload] ||
+		hidesTakeover := claim.Labels[crds.LabelUpload] >= run.GetLabels()[crds.LabelUpload] ||
 			slices.ContainsFunc(found.runs, func(u *claimUser) bool { return u.uses(claim.Name) && u.Labels[crds.LabelUpload] == "" })
-		if source.Skip == 0 && !v.BindingsFixed && r.Template == source.Template && slices.Contains(found.expired, claim) &&
-			!unaware && !v.isMounted(ctx, claim.Name) {
+		wantsTakeover := source.Skip == 0 && !v.BindingsFixed && r.Template == source.Template
+		mayTakeOver := slices.Contains(found.expired, claim) && !hidesTakeover
+		if wantsTakeover && mayTakeOver && !v.isMounted(ctx, claim.Name) {
 			if v.takeOver(ctx, run, source, claim) {
 				source.taken, source.Blank = claim, r.Blank
 				return v.rebind(ctx, run, source, claim.Name)
@@ -135,13 +136,20 @@ func (v *Volumes) unlessTaken(ctx context.Context, claim *metav1.PartialObjectMe
 	err := write(claim.ResourceVersion)
 	for attempt := 1; apierrors.IsConflict(err) && attempt < writeAttempts; attempt++ {
 		current, getErr := cluster.Get[metav1.PartialObjectMetadata](ctx, v.Client, cluster.ResourceClaims, claim.Name)
-		if getErr != nil || current.UID != claim.UID || !current.DeletionTimestamp.Equal(claim.DeletionTimestamp) ||
-			!maps.Equal(current.Labels, claim.Labels) || !collect.Same(current.OwnerReferences, claim.OwnerReferences) {
+		if getErr != nil || wasTaken(claim, current) {
 			break
 		}
 		err = write(current.ResourceVersion)
 	}
 	return err
+}
+
+// wasTaken reports whether a PVC was recreated, deleted, or taken over by another command between two reads.
+func wasTaken(before, after *metav1.PartialObjectMetadata) bool {
+	if after.UID != before.UID || !after.DeletionTimestamp.Equal(before.DeletionTimestamp) {
+		return true
+	}
+	return !maps.Equal(after.Labels, before.Labels) || !collect.Same(after.OwnerReferences, before.OwnerReferences)
 }
 
 // confirmTakeover returns an error if a rerun or a download has started to use a PVC while run was taking it over. Each of them checks the PVC's

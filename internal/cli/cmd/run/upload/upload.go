@@ -24,6 +24,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/cmd/run/helperpod"
 	"millrace/internal/cli/runspec"
@@ -86,10 +87,12 @@ func (u Uploader) Upload(ctx context.Context, run metav1.Object, registry crds.R
 	for shared := false; ; {
 		inputs, err := u.uploadOnce(ctx, run, registry)
 		_, unreadable := errors.AsType[snapshotError](err)
-		switch taken := slices.ContainsFunc(u.Volumes.sources, func(s source) bool { return s.taken != nil }); {
+		taken := slices.ContainsFunc(u.Volumes.sources, func(s source) bool { return s.taken != nil })
+		mayShareVolumes := !taken && !shared && !inRegistry
+		switch {
 		case err == nil || unreadable || ctx.Err() != nil:
 			return inputs, err
-		case cluster.DeniedInPod(err) && !taken && !shared && !inRegistry:
+		case cluster.DeniedInPod(err) && mayShareVolumes:
 			if rootErr := u.shareVolumes(ctx, run); rootErr != nil {
 				return "", notWritable(err, rootErr)
 			}
@@ -187,8 +190,8 @@ func (u Uploader) upload(ctx context.Context, c cluster.Container, run metav1.Ob
 		err = u.sendAll(ctx, c, source)
 	}
 	if err == nil && source.taken != nil {
-		earlierRuns := slices.DeleteFunc(slices.Clone(source.taken.OwnerReferences), func(o metav1.OwnerReference) bool {
-			return !strings.HasPrefix(o.APIVersion, crds.Group+"/") || o.UID == run.GetUID()
+		earlierRuns := collect.Filter(source.taken.OwnerReferences, func(o metav1.OwnerReference) bool {
+			return strings.HasPrefix(o.APIVersion, crds.Group+"/") && o.UID != run.GetUID()
 		})
 		err = u.Volumes.setOwners(ctx, source.claim.Name, metav1.ObjectMeta{Labels: source.claim.Labels, OwnerReferences: runspec.OwnedBy(run)}, earlierRuns...)
 	}
