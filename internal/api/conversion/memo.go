@@ -81,7 +81,7 @@ func (m *Memo) setAside(object map[string]any, to string) (aside []encodedField,
 					return nil, false
 				}
 			}
-			aside = append(aside, encodedField{parent, name, value})
+			aside = append(aside, encodedField{parent: parent, name: name, value: value})
 			delete(fields, name)
 		}
 	}
@@ -90,7 +90,7 @@ func (m *Memo) setAside(object map[string]any, to string) (aside []encodedField,
 
 // convertPipeline converts a pipelineSpec. It returns nil if that fails, or needs an annotation to be lossless.
 func (m *Memo) convertPipeline(raw json.RawMessage, from, to string) json.RawMessage {
-	key := memoKey{from, to, sha256.Sum256(raw)}
+	key := memoKey{from: from, to: to, sum: sha256.Sum256(raw)}
 	m.mu.Lock()
 	known := m.pipelines[key]
 	m.mu.Unlock()

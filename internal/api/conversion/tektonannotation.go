@@ -16,18 +16,18 @@ import (
 type fieldInAnnotation struct{ parentField, field, annotation string }
 
 func fieldsInAnnotations(kind any) []fieldInAnnotation {
-	resources := fieldInAnnotation{"spec", "resources", "tekton.dev/v1beta1Resources"}
+	resources := fieldInAnnotation{parentField: "spec", field: "resources", annotation: "tekton.dev/v1beta1Resources"}
 	switch kind {
 	case crds.KindTask, crds.KindPipeline:
 		return []fieldInAnnotation{resources}
 	case crds.KindTaskRun:
 		return []fieldInAnnotation{resources,
-			{"status", "cloudEvents", "tekton.dev/v1beta1CloudEvents"},
-			{"status", "resourcesResult", "tekton.dev/v1beta1ResourcesResult"}}
+			{parentField: "status", field: "cloudEvents", annotation: "tekton.dev/v1beta1CloudEvents"},
+			{parentField: "status", field: "resourcesResult", annotation: "tekton.dev/v1beta1ResourcesResult"}}
 	case crds.KindPipelineRun:
 		return []fieldInAnnotation{resources,
-			{"status", "taskRuns", "tekton.dev/v1beta1TaskRuns"},
-			{"status", "runs", "tekton.dev/v1beta1Runs"}}
+			{parentField: "status", field: "taskRuns", annotation: "tekton.dev/v1beta1TaskRuns"},
+			{parentField: "status", field: "runs", annotation: "tekton.dev/v1beta1Runs"}}
 	default:
 		return nil
 	}

@@ -96,7 +96,7 @@ func (w textWalker) visitString(place Place, text string, fldPath *field.Path, c
 	if len(children) > 0 {
 		fldPath = fldPath.Child(children[0], children[1:]...)
 	}
-	w.onText(Text{place, fldPath, text})
+	w.onText(Text{Place: place, At: fldPath, Text: text})
 }
 
 func (w textWalker) visitParams(place Place, params crds.Params, fldPath *field.Path) {

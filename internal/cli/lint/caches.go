@@ -17,7 +17,7 @@ import (
 
 // checkCaches warns about the entries of crds.AnnotationCache that a task cannot use. Admission reports those that are wrong for any task.
 func checkCaches(o *Object, index *objectIndex) {
-	at, own := field.NewPath("spec"), cacheAnnotation{o, annotationPath(crds.AnnotationCache), nil}
+	at, own := field.NewPath("spec"), cacheAnnotation{object: o, at: annotationPath(crds.AnnotationCache)}
 	if o.Typed != nil {
 		own.caches = parseCaches(o.Typed.GetAnnotations())
 	}
@@ -103,7 +103,7 @@ type cacheAnnotation struct {
 }
 
 func (s cacheScope) annotation(annotations map[string]string, parent *field.Path) cacheAnnotation {
-	return cacheAnnotation{s.holder, parent.Child("metadata", "annotations").Key(crds.AnnotationCache), parseCaches(annotations)}
+	return cacheAnnotation{object: s.holder, at: parent.Child("metadata", "annotations").Key(crds.AnnotationCache), caches: parseCaches(annotations)}
 }
 
 func (a cacheAnnotation) warnf(format string, args ...any) {

@@ -67,7 +67,10 @@ const unknownMark = "\x00"
 
 // newCacheTask binds the required workspaces, without which the task does not run. spec may be nil.
 func newCacheTask(name string, spec *crds.TaskSpec) cacheTask {
-	t := cacheTask{name, cmp.Or(spec, &crds.TaskSpec{}), spec == nil, map[string]string{}, map[string]string{}, map[string]volumeKind{}}
+	t := cacheTask{
+		name: name, spec: cmp.Or(spec, &crds.TaskSpec{}), partial: spec == nil,
+		params: map[string]string{}, workspaces: map[string]string{}, mounts: map[string]volumeKind{},
+	}
 	for _, w := range t.spec.Workspaces {
 		if !w.Optional {
 			t.bind(w.Name, anyVolume)

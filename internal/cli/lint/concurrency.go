@@ -58,9 +58,9 @@ func newGroupScope(o *Object, index *objectIndex) (s groupScope) {
 	paramName := func(p crds.Param) string { return p.Name }
 	switch v := o.Typed.(type) {
 	case *crds.Task:
-		return groupScope{taskContext, o.signature, o.passedParams}
+		return groupScope{context: taskContext, declared: o.signature, passed: o.passedParams}
 	case *crds.Pipeline:
-		return groupScope{pipelineContext, o.signature, o.passedParams}
+		return groupScope{context: pipelineContext, declared: o.signature, passed: o.passedParams}
 	case *crds.TaskRun:
 		s.context, s.passed = taskContext, namesOf(v.Spec.Params, paramName)
 		if v.Spec.TaskSpec != nil {

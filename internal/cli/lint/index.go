@@ -47,10 +47,13 @@ type match struct {
 }
 
 func newObjectIndex(objects []*Object) *objectIndex {
-	x := &objectIndex{map[string]bool{}, map[treeKey][]*Object{}, map[placeKey][]*Object{}, map[placeKey]match{}, map[nameKey]*Object{}}
+	x := &objectIndex{
+		kinds: map[string]bool{}, byTree: map[treeKey][]*Object{}, byPlace: map[placeKey][]*Object{},
+		matches: map[placeKey]match{}, overrides: map[nameKey]*Object{},
+	}
 	for _, o := range objects {
 		name := nameKey{o.Kind, o.Name}
-		place := placeKey{name, o.document.file, o.Namespace}
+		place := placeKey{nameKey: name, file: o.document.file, namespace: o.Namespace}
 		x.kinds[o.Kind], x.byPlace[place] = true, append(x.byPlace[place], o)
 		for depth := range len(o.document.file.directories) + 1 {
 			tree := treeOf(name, o.document.file, depth)
@@ -64,7 +67,7 @@ func newObjectIndex(objects []*Object) *objectIndex {
 }
 
 func (x *objectIndex) find(referrer *Object, kind, name string) match {
-	place := placeKey{nameKey{kind, name}, referrer.document.file, referrer.Namespace}
+	place := placeKey{nameKey: nameKey{kind, name}, file: referrer.document.file, namespace: referrer.Namespace}
 	m, known := x.matches[place]
 	if known {
 		return m

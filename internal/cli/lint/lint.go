@@ -110,7 +110,7 @@ func Load(paths []string, stdin io.Reader, cfg Config) (*Inputs, error) {
 	markInlined(all, in.index)
 	for _, o := range all {
 		referenceChecker{referrer: o, index: in.index, totals: &in.Report, hasDefaultWorkspace: cfg.DefaultWorkspace}.check()
-		portabilityChecker{o, in.index, cfg}.check()
+		portabilityChecker{object: o, index: in.index, config: cfg}.check()
 		checkParamDefaults(o)
 	}
 	for _, o := range all {

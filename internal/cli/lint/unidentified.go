@@ -46,7 +46,7 @@ func (d *document) noteUnidentified(objects []*Object) {
 	default:
 		return
 	}
-	d.file.unidentified = append(d.file.unidentified, Unidentified{d.file.name, guessName(d.text), d.String() + ": " + problem})
+	d.file.unidentified = append(d.file.unidentified, Unidentified{File: d.file.name, Name: guessName(d.text), Problem: d.String() + ": " + problem})
 }
 
 // guessName returns the name in a document that may not be valid YAML, or else its generateName without the trailing hyphen.

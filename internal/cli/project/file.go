@@ -177,7 +177,7 @@ func (f *File) readSection(s *section) error {
 			case name == keyRun:
 				f.Run = item.Value
 			default:
-				s.entries = append(s.entries, entry{name, item.Value, item})
+				s.entries = append(s.entries, entry{flag: name, value: item.Value, node: item})
 			}
 		}
 		return nil

@@ -55,7 +55,10 @@ func (f *Flags) newestRun(ctx context.Context, streams command.Streams) (Ref, er
 		if kind == crds.KindTaskRun && slices.ContainsFunc(run.OwnerReferences, runspec.IsRun) { // it copies the files of its owner
 			return
 		}
-		c := candidate{Ref{kind, types.NamespacedName{Namespace: run.Namespace, Name: run.Name}}, identity.Of(run), run.CreationTimestamp}
+		c := candidate{
+			Ref:      Ref{Kind: kind, Key: types.NamespacedName{Namespace: run.Namespace, Name: run.Name}},
+			Identity: identity.Of(run), created: run.CreationTimestamp,
+		}
 		if !c.created.Before(&newest.created) {
 			newest = c
 		}

@@ -38,7 +38,7 @@ func Histories(task string, taskRuns []*crds.TaskRun) (histories []History) {
 	}
 	for i, step := range spec.Steps {
 		if found := samples[cmp.Or(step.Name, fmt.Sprint(unnamedPrefix, i))]; len(found) > 0 {
-			histories = append(histories, History{task, found, succeeded[found[0].Name]})
+			histories = append(histories, History{Task: task, Samples: found, Succeeded: succeeded[found[0].Name]})
 		}
 	}
 	return histories

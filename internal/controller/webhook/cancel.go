@@ -57,7 +57,10 @@ func safeCancellation(req admissionRequest) []patchOperation {
 		return nil
 	}
 	metav1.SetMetaDataAnnotation(&run.ObjectMeta, crds.AnnotationSkipFinally, cmp.Or(string(old.UID), crds.SkipFinallyOfNewRun))
-	return []patchOperation{{"add", "/metadata/annotations", run.Annotations}, {"add", "/spec/status", crds.PipelineRunSpecStatusCancelledRunFinally}}
+	return []patchOperation{
+		{Op: "add", Path: "/metadata/annotations", Value: run.Annotations},
+		{Op: "add", Path: "/spec/status", Value: crds.PipelineRunSpecStatusCancelledRunFinally},
+	}
 }
 
 // needsSafeCancellation reports whether to rewrite a request. old is empty for a new run.

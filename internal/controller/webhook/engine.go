@@ -24,9 +24,9 @@ func setEngine(req admissionRequest, millrace bool) admissionResult {
 	path := "/metadata/labels/" + strings.ReplaceAll(crds.LabelEngine, "/", "~1")
 	switch _, labelled := run.Labels[crds.LabelEngine]; {
 	case millrace && run.Labels == nil:
-		return admissionResult{patch: []patchOperation{{"add", "/metadata/labels", map[string]string{crds.LabelEngine: crds.EngineMillrace}}}}
+		return admissionResult{patch: []patchOperation{{Op: "add", Path: "/metadata/labels", Value: map[string]string{crds.LabelEngine: crds.EngineMillrace}}}}
 	case millrace:
-		return admissionResult{patch: []patchOperation{{"add", path, crds.EngineMillrace}}}
+		return admissionResult{patch: []patchOperation{{Op: "add", Path: path, Value: crds.EngineMillrace}}}
 	case labelled:
 		warning := fmt.Sprintf("removed the label %s, because the namespace does not have it; only a namespace's label selects Millrace", crds.LabelEngine)
 		return admissionResult{patch: []patchOperation{{Op: "remove", Path: path}}, warnings: finding.List{{Detail: warning}}}

@@ -30,7 +30,7 @@ func keepSpec(req admissionRequest, d defaulting.Defaults) admissionResult {
 	case req.isFromController(), // it edits nothing else, so this also covers defaults that only Tekton has
 		req.kind.Kind == crds.KindTaskRun && equalWithDefaults(kept, requested, d.TaskRun),
 		req.kind.Kind == crds.KindPipelineRun && equalWithDefaults(kept, requested, d.PipelineRun):
-		return admissionResult{patch: []patchOperation{{"replace", "/spec", old.Spec}}}
+		return admissionResult{patch: []patchOperation{{Op: "replace", Path: "/spec", Value: old.Spec}}}
 	default:
 		return admissionResult{}
 	}

@@ -191,7 +191,7 @@ func patchToKeepOldSpec[T any](encoded []byte, old normalizedObject) []patchOper
 	if err != nil || len(old.Unknown) > 0 || !bytes.Equal(specOf(mustMarshal(object)), specOf(encoded)) {
 		return nil
 	}
-	return []patchOperation{{"add", "/spec", specOf(old.raw)}}
+	return []patchOperation{{Op: "add", Path: "/spec", Value: specOf(old.raw)}}
 }
 
 // maxJSONValues limits the values in an object, to bound decoding memory. An empty step takes 3

@@ -44,7 +44,7 @@ type patchBuilder struct {
 }
 
 func (p *patchBuilder) addOperation(op string, value any) {
-	p.operations = append(p.operations, patchOperation{op, "/" + strings.Join(p.path, "/"), value})
+	p.operations = append(p.operations, patchOperation{Op: op, Path: "/" + strings.Join(p.path, "/"), Value: value})
 }
 
 func (p *patchBuilder) withPathSegment(name string, f func()) {

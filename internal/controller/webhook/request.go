@@ -27,24 +27,24 @@ func (r *httpError) Error() string { return r.message }
 func (r *httpError) response() (int, []byte) { return statusResponse(r.code, r.reason, r.message) }
 
 func badRequest(format string, args ...any) error {
-	return &httpError{http.StatusBadRequest, metav1.StatusReasonBadRequest, fmt.Sprintf(format, args...)}
+	return &httpError{code: http.StatusBadRequest, reason: metav1.StatusReasonBadRequest, message: fmt.Sprintf(format, args...)}
 }
 
 func asHTTPError(err error) *httpError {
 	if r := (*httpError)(nil); errors.As(err, &r) {
 		return r
 	}
-	return &httpError{http.StatusInternalServerError, metav1.StatusReasonInternalError, err.Error()}
+	return &httpError{code: http.StatusInternalServerError, reason: metav1.StatusReasonInternalError, message: err.Error()}
 }
 
 // requestBody returns the size-limited body of a request, which must be a POST of JSON.
 func requestBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader, error) {
 	if r.Method != http.MethodPost {
-		return nil, &httpError{http.StatusMethodNotAllowed, metav1.StatusReasonMethodNotAllowed, "method not allowed: use POST"}
+		return nil, &httpError{code: http.StatusMethodNotAllowed, reason: metav1.StatusReasonMethodNotAllowed, message: "method not allowed: use POST"}
 	}
 	if media, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || media != "application/json" {
-		return nil, &httpError{http.StatusUnsupportedMediaType, metav1.StatusReasonUnsupportedMediaType,
-			fmt.Sprintf("Content-Type %q: want application/json", r.Header.Get("Content-Type"))}
+		return nil, &httpError{code: http.StatusUnsupportedMediaType, reason: metav1.StatusReasonUnsupportedMediaType,
+			message: fmt.Sprintf("Content-Type %q: want application/json", r.Header.Get("Content-Type"))}
 	}
 	return http.MaxBytesReader(w, r.Body, limit), nil
 }
@@ -52,8 +52,8 @@ func requestBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader
 func readBody(into *bytes.Buffer, from io.Reader) error {
 	_, err := into.ReadFrom(from)
 	if tooLarge := (*http.MaxBytesError)(nil); errors.As(err, &tooLarge) {
-		return &httpError{http.StatusRequestEntityTooLarge, metav1.StatusReasonRequestEntityTooLarge,
-			fmt.Sprintf("the request body exceeds %d bytes", tooLarge.Limit)}
+		return &httpError{code: http.StatusRequestEntityTooLarge, reason: metav1.StatusReasonRequestEntityTooLarge,
+			message: fmt.Sprintf("the request body exceeds %d bytes", tooLarge.Limit)}
 	}
 	if err != nil {
 		return badRequest("read the request body: %v", err)

@@ -48,7 +48,7 @@ func withDefaultRepository(result admissionResult, req admissionRequest, o valid
 	run := &crds.TaskRun{ObjectMeta: written.ObjectMeta, Spec: crds.TaskRunSpec{Workspaces: written.Spec.Workspaces}}
 	defaultWorkspaceRepository(o.Defaults.WorkspaceRepository, run)
 	if !maps.Equal(before, run.Annotations) {
-		result.patch = append(result.patch, patchOperation{"add", "/metadata/annotations", run.Annotations})
+		result.patch = append(result.patch, patchOperation{Op: "add", Path: "/metadata/annotations", Value: run.Annotations})
 	}
 	return result
 }

@@ -147,7 +147,10 @@ func configMapKeyReports(namespace string, found map[string]*corev1.ConfigMap, s
 	for _, c := range s.Complaints() {
 		if c.Fault != settings.Invalid {
 			all = append(all,
-				configMapKeyReport{c.ConfigMap, c.Key, c.Value, "ConfigMap " + namespace + "/" + c.ConfigMap, string(c.Fault) + "; it has no effect"})
+				configMapKeyReport{
+					ConfigMap: c.ConfigMap, Key: c.Key, Value: c.Value,
+					From: "ConfigMap " + namespace + "/" + c.ConfigMap, Problem: string(c.Fault) + "; it has no effect",
+				})
 			continue
 		}
 		for i := range all {

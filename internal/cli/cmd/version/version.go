@@ -39,7 +39,7 @@ func New(streams command.Streams, version string) *cobra.Command {
 
 // Print prints the version as text, JSON or YAML.
 func Print(out io.Writer, format, version string) error {
-	r := versionReport{version, config.Commit(version), runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+	r := versionReport{Version: version, Commit: config.Commit(version), GoVersion: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	if format != "text" {
 		return command.PrintJSONOrYAML(out, format, r)
 	}

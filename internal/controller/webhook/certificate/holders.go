@@ -55,7 +55,7 @@ type Published struct {
 func (p Published) List() (holders []Holder, err error) {
 	add := func(resource string, meta metav1.ObjectMeta, bundles []Bundle) {
 		if len(bundles) > 0 {
-			holders = append(holders, Holder{resource, meta.Name, meta.ResourceVersion, bundles})
+			holders = append(holders, Holder{Resource: resource, Name: meta.Name, ResourceVersion: meta.ResourceVersion, Bundles: bundles})
 		}
 	}
 	bundlePath := func(i int) string { return fmt.Sprintf("/webhooks/%d/clientConfig/caBundle", i) }

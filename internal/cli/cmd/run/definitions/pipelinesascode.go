@@ -174,7 +174,7 @@ func Annotated(objects ...*lint.Object) (found []AnnotatedDefinition) {
 				kind = crds.KindPipeline
 			}
 			for item := range strings.SplitSeq(strings.Trim(annotations[key], "[] \t\n"), ",") {
-				found = append(found, AnnotatedDefinition{kind, key, strings.ReplaceAll(strings.TrimSpace(item), "&#44;", ",")})
+				found = append(found, AnnotatedDefinition{Kind: kind, Annotation: key, Location: strings.ReplaceAll(strings.TrimSpace(item), "&#44;", ",")})
 			}
 		}
 	}

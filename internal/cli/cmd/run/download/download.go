@@ -39,7 +39,7 @@ type Downloader struct {
 // New returns a Downloader that keeps the local files that differ from those in sent, and the others that have changed since start.
 func New(runner helperpod.Runner, outputs []plan.Output, start time.Time, sent worktree.Manifest) *Downloader {
 	runner.IfFilesGone = "download from that later run, or start the run again with millrace run --out"
-	return &Downloader{runner, outputs, newHistory(start, sent)}
+	return &Downloader{Runner: runner, outputs: outputs, history: newHistory(start, sent)}
 }
 
 func (d *Downloader) workspaces() (names []string) {

@@ -63,7 +63,7 @@ func (e *execution) checkDefinitions(ctx context.Context, runs []runspec.Run) (v
 	for _, lines := range [][]string{v.untested, v.warnings, v.facts} {
 		slices.Sort(lines)
 	}
-	return verdict{slices.Compact(v.untested), slices.Compact(v.warnings), slices.Compact(v.facts)}
+	return verdict{untested: slices.Compact(v.untested), warnings: slices.Compact(v.warnings), facts: slices.Compact(v.facts)}
 }
 
 // A localDefinition is one version of an object in the user's files.
@@ -84,10 +84,10 @@ func (e *execution) definitionsIn(file string, versions []string) (found []local
 			if delete(added, definitions.Describe(o)); i == 0 {
 				latest[definitions.Describe(o)] = o
 			}
-			found = append(found, localDefinition{file, o, latest[definitions.Describe(o)], wasRead, text != versions[0]})
+			found = append(found, localDefinition{file: file, version: o, latest: latest[definitions.Describe(o)], wasRead: wasRead, changed: text != versions[0]})
 		}
 		for _, o := range added {
-			found = append(found, localDefinition{file, nil, o, wasRead, true})
+			found = append(found, localDefinition{file: file, latest: o, wasRead: wasRead, changed: true})
 		}
 	}
 	return found
@@ -104,7 +104,7 @@ func (e *execution) followMoves(all []localDefinition, lookups []lookup) []local
 		}
 		for _, d := range all {
 			if d.version == nil && d.latest.Namespace == o.Namespace && definitions.Describe(d.latest) == definitions.Describe(o) {
-				all = append(all, localDefinition{d.file, o, d.latest, d.wasRead, !collect.Same(o.Typed, d.latest.Typed)})
+				all = append(all, localDefinition{file: d.file, version: o, latest: d.latest, wasRead: d.wasRead, changed: !collect.Same(o.Typed, d.latest.Typed)})
 				moved[o], moved[d.latest] = true, true
 			}
 		}

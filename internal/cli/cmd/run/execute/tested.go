@@ -37,7 +37,7 @@ func (v *verdict) add(other verdict) {
 	join := func(lines, more []string) []string {
 		return append(lines, slices.DeleteFunc(more, func(line string) bool { return slices.Contains(lines, line) })...)
 	}
-	*v = verdict{join(v.untested, other.untested), join(v.warnings, other.warnings), join(v.facts, other.facts)}
+	*v = verdict{untested: join(v.untested, other.untested), warnings: join(v.warnings, other.warnings), facts: join(v.facts, other.facts)}
 }
 
 // reportWhatWasTested prints the command's last lines. It repeats the plan's doubts, because a long log scrolls them out of view.

@@ -98,7 +98,7 @@ func (f commitFacts) result(name string) string {
 
 // explainMissing returns the error for a result of a clone that has no value. source says where the result would have come from.
 func (f commitFacts) explainMissing(result, source, flag string) error {
-	if complete := (commitFacts{"-", "-", "-", "-"}); f.commit == "" && complete.result(result) != "" {
+	if complete := (commitFacts{commit: "-", time: "-", branch: "-", url: "-"}); f.commit == "" && complete.result(result) != "" {
 		return fmt.Errorf("the run needs %s, but your files are in no git repository; run git init, or pass --result %[1]s=VALUE", flag)
 	}
 	return fmt.Errorf("the run needs %s that is left out; pass --result %s=VALUE", source, flag)
@@ -208,7 +208,8 @@ func (s *substitution) dropSteps(task string, spec *crds.TaskSpec, passed *crds.
 		return true
 	})
 	specs := indexParams(visibleParams(spec.Params, *passed))
-	before, after := inputUsage{specs, map[string]bool{}, map[string]bool{}}, inputUsage{specs, map[string]bool{}, map[string]bool{}}
+	before := inputUsage{specs: specs, params: map[string]bool{}, workspaces: map[string]bool{}}
+	after := inputUsage{specs: specs, params: map[string]bool{}, workspaces: map[string]bool{}}
 	before.scan(gone, nil)
 	after.scan(spec, nil)
 	spec.Params = slices.DeleteFunc(spec.Params, func(p crds.ParamSpec) bool { return before.params[p.Name] && !after.params[p.Name] })
