@@ -2,7 +2,7 @@ package defaulting
 
 import "millrace/crds"
 
-// Pipeline applies defaults to a Pipeline.
+// Pipeline fills in the unset fields of a Pipeline and of the specs that it embeds, in place.
 func (d Defaults) Pipeline(pipeline *crds.Pipeline) { d.PipelineSpec(&pipeline.Spec) }
 
 // PipelineSpec applies defaults to a standalone or embedded pipeline spec.

@@ -10,7 +10,7 @@ import (
 	"millrace/crds"
 )
 
-// TaskRun applies defaults to a TaskRun.
+// TaskRun fills in the run's unset fields in place, and merges the default pod template into the run's own.
 func (d Defaults) TaskRun(run *crds.TaskRun) {
 	spec := &run.Spec
 	d.defaultTaskRef(spec.TaskRef)

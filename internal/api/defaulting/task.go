@@ -6,7 +6,7 @@ import (
 	"millrace/crds"
 )
 
-// Task applies defaults to a Task.
+// Task fills in the unset fields of a Task's spec, in place.
 func (d Defaults) Task(task *crds.Task) { d.TaskSpec(&task.Spec) }
 
 // TaskSpec applies defaults to a standalone or embedded task spec.
@@ -27,7 +27,7 @@ func (d Defaults) TaskSpec(spec *crds.TaskSpec) {
 	}
 }
 
-// StepAction applies defaults to a StepAction.
+// StepAction fills in the unset types of a StepAction's params and results, in place.
 func (d Defaults) StepAction(action *crds.StepAction) {
 	defaultParams(action.Spec.Params)
 	defaultStepResults(action.Spec.Results)

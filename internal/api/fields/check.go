@@ -39,7 +39,7 @@ type Options struct {
 	Limit int
 }
 
-// A Report lists what Check found.
+// A Report groups what Check found by what a caller must do about it. Options.Limit caps each list.
 type Report struct {
 	// Changed means that Check modified the object.
 	Changed bool

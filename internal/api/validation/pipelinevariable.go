@@ -90,7 +90,7 @@ func (r *validationReport) validateParamRefs(text string, known *variableScope, 
 	})
 	v, _ := reference.Of("params", name)
 	switch {
-	case first == nil, first.isStale && known.allowsUndeclared: // warnAboutTaskInputs reports the second
+	case first == nil, first.lacksKey && known.allowsUndeclared: // warnAboutTaskInputs reports the second
 	// The param exists, and the run may pass a value whose type fits the reference.
 	case known.allowsUndeclared && (known.declaresParam(v.Name) || known.declaresParam(v.Name+v.Rest)):
 		r.warnAboutf(first.facts(name), fldPath, "$(%s): %s", name, first.message)
@@ -128,7 +128,7 @@ func (s *variableScope) checkPipelineParam(name, text string, position paramRefP
 		return nil
 	case keyed:
 		f := refError("object %q has no key %q: declare it in its properties, or correct the name", v.Name, key)
-		f.isStale = true
+		f.lacksKey = true
 		return f
 	default:
 		return refError("object param %q cannot be part of a string: use $(params.%s[*]) as the whole value, or select a key with $(params.%s.<key>)",

@@ -133,7 +133,7 @@ type refProblem struct {
 	isError          bool // the problem is an error in fields that Tekton checks, and a warning in others
 	failsRun         bool // the run fails even if admission accepts the reference
 	misplacedStepRef bool // a step result or artifact is not allowed here; see fieldRules.rejectsMisplacedStepRefs
-	isStale          bool // an object lacks the key
+	lacksKey         bool // an object lacks the key
 	selectsInString  bool // a string has an index or key
 	outOfRange       bool // an array lacks the index
 	reason           finding.Reason

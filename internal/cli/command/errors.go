@@ -12,7 +12,7 @@ type UsageError struct{ Err error }
 func (e UsageError) Error() string { return e.Err.Error() }
 func (e UsageError) Unwrap() error { return e.Err }
 
-// Usagef returns a UsageError.
+// Usagef formats a UsageError as fmt.Errorf does. Use it for a wrong flag or argument, and InputError for a wrong file.
 func Usagef(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
 
 // An InputError reports a problem in the user's files. It has the exit code of a UsageError.

@@ -29,7 +29,7 @@ func (s Streams) Println(words ...string) {
 	s.Printf("%s\n", terminal.Plain(strings.Join(words, " "), ""))
 }
 
-// Warn prints a line for each warning.
+// Warn prints each warning on its own line, after "millrace: warning:".
 func (s Streams) Warn(warnings ...string) {
 	for _, warning := range warnings {
 		s.Println("millrace: warning:", warning)
@@ -49,7 +49,7 @@ func (s Streams) Keyboard() *os.File {
 	return nil
 }
 
-// IsTerminal reports whether out is a terminal.
+// IsTerminal reports whether out is a terminal. It is false for a writer that only wraps one.
 func IsTerminal(out io.Writer) bool {
 	file, ok := out.(*os.File)
 	return ok && term.IsTerminal(int(file.Fd()))

@@ -13,7 +13,7 @@ import (
 // maxFindings limits the findings per document and severity.
 const maxFindings = 100
 
-// Severity is Error or Warning.
+// A Severity decides whether a finding changes lint's exit code.
 type Severity string
 
 // The severities of a finding. Only an Error makes millrace lint fail.

@@ -73,7 +73,7 @@ func isAboutUnknownKey(f finding.Finding) bool {
 	return f.Reason == finding.UnknownAnnotation || f.Reason == finding.UnknownLabel
 }
 
-// ParseRules parses the values of --disable.
+// ParseRules parses the values of --disable. The error for an unknown name suggests a similar rule, or lists them all.
 func ParseRules(names []string) (map[Rule]bool, error) {
 	known := collect.Map(allRules(), func(rule Rule) string { return string(rule) })
 	rules := map[Rule]bool{}

@@ -67,7 +67,7 @@ func NewPreview(ctx context.Context, client *cluster.Client, source *crds.Pipeli
 	verdict.Obstacle = cmp.Or(changed, verdict.Obstacle)
 	switch {
 	case errors.As(err, new(rerunplan.UploadError)):
-		p.Err = refusal(source, err)
+		p.Err = rejection(source, err)
 		return p
 	case errors.As(err, new(rerunplan.UnavailableError)):
 		p.Err = fmt.Errorf("%s: cannot reuse PipelineRun %q: %w", crds.PipelineRunReasonRerunUnavailable, source.Name, err)

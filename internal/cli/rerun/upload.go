@@ -26,7 +26,7 @@ func uploadedWorkspaces(source *crds.PipelineRun) []crds.WorkspaceBinding {
 // checkUpload returns an error if a rerun of the given run would lack the uploaded files, or would wait for a deleted PVC.
 func checkUpload(ctx context.Context, client *cluster.Client, source *crds.PipelineRun) error {
 	unusable := func(format string, args ...any) error {
-		return refusal(source, fmt.Errorf("%w; use millrace run to upload your files again", fmt.Errorf(format, args...)))
+		return rejection(source, fmt.Errorf("%w; use millrace run to upload your files again", fmt.Errorf(format, args...)))
 	}
 	uploaded := uploadedWorkspaces(source)
 	if source.Labels[crds.LabelUploading] != "" || len(uploaded) > 0 && source.IsPending() {
@@ -55,12 +55,12 @@ func checkUploadUnchanged(ctx context.Context, client *cluster.Client, source *c
 		return nil
 	}
 	if _, _, err := new(Preview).decide(ctx, client, source); errors.As(err, new(rerunplan.UploadError)) {
-		return refusal(source, err)
+		return rejection(source, err)
 	}
 	return nil
 }
 
-func refusal(source *crds.PipelineRun, err error) error {
+func rejection(source *crds.PipelineRun, err error) error {
 	return fmt.Errorf("%s cannot be rerun: %w", runspec.Name(source), err)
 }
 

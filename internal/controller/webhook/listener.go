@@ -25,7 +25,7 @@ func newLimitListener(listener net.Listener, maxConns int) *limitListener {
 	})}
 }
 
-// Accept implements net.Listener.
+// Accept waits until fewer connections than the limit are open, and then accepts the next one.
 func (l *limitListener) Accept() (net.Conn, error) {
 	select {
 	case l.connSlots <- struct{}{}:
@@ -43,7 +43,7 @@ func (l *limitListener) Accept() (net.Conn, error) {
 	})}, nil
 }
 
-// Close implements net.Listener.
+// Close also ends an Accept that waits for a slot. It is idempotent.
 func (l *limitListener) Close() error { return l.closeOnce() }
 
 type limitedConn struct {
@@ -52,5 +52,5 @@ type limitedConn struct {
 	closeOnce func() error
 }
 
-// Close implements net.Conn.
+// Close frees the connection's slot. It is idempotent.
 func (c *limitedConn) Close() error { return c.closeOnce() }

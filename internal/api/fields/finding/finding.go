@@ -52,7 +52,7 @@ type Facts struct {
 	Workspace string
 }
 
-// A Finding is one error or warning.
+// A Finding is one error or warning about a field. It keeps the facts apart from the text that displays them.
 type Finding struct {
 	Facts
 

@@ -13,7 +13,7 @@ import (
 	"millrace/internal/cli/runarg"
 )
 
-// New returns the command.
+// New returns "millrace attach", which opens a shell in a paused step.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	c := &cobra.Command{

@@ -27,7 +27,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// New returns the command.
+// New returns "millrace cache", which lists or clears a namespace's build caches.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var all bool

@@ -12,7 +12,7 @@ import (
 	"millrace/internal/cli/terminal"
 )
 
-// New returns the command.
+// New returns "millrace cancel", which cancels a run.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var finally bool

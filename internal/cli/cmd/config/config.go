@@ -24,7 +24,7 @@ import (
 	"millrace/internal/remote/resolver"
 )
 
-// New returns the command.
+// New returns "millrace config", which prints every setting and where it comes from.
 func New(streams command.Streams) *cobra.Command {
 	var format, namespace string
 	c := &cobra.Command{

@@ -34,7 +34,7 @@ type deleter struct {
 	keep                         int
 }
 
-// New returns the command.
+// New returns "millrace delete", which deletes runs with their pods, PVCs and Secrets.
 func New(streams command.Streams) *cobra.Command {
 	d := &deleter{Streams: streams}
 	c := &cobra.Command{

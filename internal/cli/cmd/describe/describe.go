@@ -10,7 +10,7 @@ import (
 	"millrace/internal/controller/config/option"
 )
 
-// New returns the command.
+// New returns "millrace describe", which shows why a run failed, is waiting or was slow.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var watch bool

@@ -14,7 +14,7 @@ import (
 	"millrace/internal/cli/runarg"
 )
 
-// New returns the command.
+// New returns "millrace download", which copies files from a completed run's workspace.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	c := &cobra.Command{

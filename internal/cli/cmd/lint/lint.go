@@ -18,7 +18,7 @@ import (
 	"millrace/internal/controller/settings"
 )
 
-// New returns the command.
+// New returns "millrace lint", which checks Tekton YAML without a cluster.
 func New(streams command.Streams) *cobra.Command {
 	var format string
 	var strict bool

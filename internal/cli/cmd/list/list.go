@@ -28,7 +28,7 @@ type lister struct {
 	format     string
 }
 
-// New returns the command.
+// New returns "millrace list", which lists the latest runs.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	l := &lister{Streams: streams}

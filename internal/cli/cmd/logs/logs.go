@@ -10,7 +10,7 @@ import (
 	"millrace/internal/cli/runarg"
 )
 
-// New returns the command.
+// New returns "millrace logs", which prints the logs of a run.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var cfg logs.Config

@@ -10,7 +10,7 @@ import (
 	"millrace/internal/controller/config"
 )
 
-// New returns the command.
+// New returns "millrace man", which prints the manual page.
 func New(streams command.Streams) *cobra.Command {
 	return &cobra.Command{
 		Use: "man", DisableFlagsInUseLine: true,

@@ -18,7 +18,7 @@ import (
 	"millrace/internal/controller/prune"
 )
 
-// New returns the command.
+// New returns "millrace prune", which lists the runs that cleanup would delete.
 func New(streams command.Streams) *cobra.Command {
 	var access cluster.Flags
 	var cluster prune.Cluster

@@ -18,7 +18,7 @@ import (
 	"millrace/internal/cli/runarg"
 )
 
-// New returns the command.
+// New returns "millrace rerun", which runs a PipelineRun again.
 func New(streams command.Streams) *cobra.Command {
 	target := runarg.Flags{OnlyKind: crds.KindPipelineRun}
 	var failed, follow, dryRun bool

@@ -29,7 +29,7 @@ import (
 	"millrace/reconcile/call"
 )
 
-// New returns the command.
+// New returns "millrace resources", which advises CPU and memory for a pipeline's steps.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var format string

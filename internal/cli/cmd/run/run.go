@@ -50,7 +50,7 @@ const examples = `  # Test your working tree.
   # Run a file as it is written, and print the outcome as JSON.
   millrace run -f release.yaml -p os=linux -w output=emptyDir -o json`
 
-// New returns the command.
+// New returns "millrace run", which runs a Pipeline or Task from local files.
 func New(streams command.Streams) *cobra.Command {
 	var flags settings.Flags
 	c := &cobra.Command{

@@ -21,7 +21,7 @@ type versionReport struct {
 	Platform  string `json:"platform"`
 }
 
-// New returns the command.
+// New returns "millrace version", which prints the version.
 func New(streams command.Streams, version string) *cobra.Command {
 	var format string
 	c := &cobra.Command{

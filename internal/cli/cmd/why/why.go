@@ -14,7 +14,7 @@ import (
 	"millrace/internal/controller/leader"
 )
 
-// New returns the command.
+// New returns "millrace why", which shows why a run was reconciled.
 func New(streams command.Streams) *cobra.Command {
 	var target runarg.Flags
 	var server, controller, format string

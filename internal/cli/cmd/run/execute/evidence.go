@@ -84,8 +84,8 @@ func mounts(task *crds.TaskRun, upload *crds.WorkspaceBinding) bool {
 	return slices.ContainsFunc(registry.Workspaces, func(w crds.RegistryWorkspace) bool { return w.Name == upload.Name })
 }
 
-// judge says which of the plan's uploads no step has got.
-func (found evidence) judge(p *plan.Plan) (v verdict) {
+// checkUploads reports each of the plan's uploads that no step has received.
+func (found evidence) checkUploads(p *plan.Plan) (v verdict) {
 	if len(found.replacedBy) > 0 && !p.AllowClone {
 		v.failf("task %q has replaced your files with a clone from the server; remove -w so that it clones your commit, or pass --allow-clone",
 			found.replacedBy[0])

@@ -40,7 +40,7 @@ func (v *verdict) add(other verdict) {
 	*v = verdict{untested: join(v.untested, other.untested), warnings: join(v.warnings, other.warnings), facts: join(v.facts, other.facts)}
 }
 
-// reportWhatWasTested prints the command's last lines. It repeats the plan's doubts, because a long log scrolls them out of view.
+// reportWhatWasTested prints the command's last lines. It repeats the plan's caveats, because a long log scrolls them out of view.
 func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.Run) (err error) {
 	children, readErr := e.client.Descendants(ctx, completed)
 	runs, succeeded := append(slices.Clip(children), completed), completed.Succeeded().Status == corev1.ConditionTrue
@@ -56,7 +56,7 @@ func (e *execution) reportWhatWasTested(ctx context.Context, completed runspec.R
 	case readErr != nil:
 		v.failf(unknown, readErr)
 	case len(e.plan.Uploads) > 0 && err == nil:
-		v.add(found.judge(e.plan))
+		v.add(found.checkUploads(e.plan))
 	}
 	if !succeeded || e.plan.AllowUntested {
 		v.untested, v.warnings = nil, append(v.untested, v.warnings...)

@@ -107,7 +107,7 @@ func (h History) Failed(ctx context.Context) (failed []string, _ error) {
 	}
 	switch {
 	case last == nil:
-		return nil, refuse("you have not run %s from these files in namespace %s", definitions.Describe(h.target), h.client.Namespace)
+		return nil, cannotSelectf("you have not run %s from these files in namespace %s", definitions.Describe(h.target), h.client.Namespace)
 	case !last.Done:
 		return nil, command.InputError{Err: fmt.Errorf("--failed: your last run has not completed; wait for it, or run millrace cancel %s/%s %s",
 			strings.ToLower(last.Kind), last.Name, h.client.ScopeFlags())}
@@ -116,7 +116,7 @@ func (h History) Failed(ctx context.Context) (failed []string, _ error) {
 	case len(failed) > 0:
 		return failed, nil
 	default:
-		return nil, refuse("no task failed in your last run, %s %s (%s)", last.Kind, last.Name, last.State)
+		return nil, cannotSelectf("no task failed in your last run, %s %s (%s)", last.Kind, last.Name, last.State)
 	}
 }
 
@@ -134,7 +134,7 @@ func (h History) read(ctx context.Context) (runs []pastRun, _ error) {
 		run, err := describe.Read(ctx, h.client.API, describe.Target{Kind: words[0], Namespace: h.client.Namespace, Name: words[1]})
 		switch gone := apierrors.IsNotFound(err) || err == nil && run.UID != words[2]; {
 		case gone && len(runs) == 0:
-			return nil, refuse("your last run, %s %s, has been deleted", words[0], words[1])
+			return nil, cannotSelectf("your last run, %s %s, has been deleted", words[0], words[1])
 		case gone:
 			continue
 		case err != nil:
@@ -161,7 +161,7 @@ func lacksOutcome(t *describe.Task) bool {
 	return !slices.Contains(outcomes, t.State) || t.NotStarted > 0 || slices.ContainsFunc(t.Tasks, lacksOutcome)
 }
 
-func refuse(format string, args ...any) error {
+func cannotSelectf(format string, args ...any) error {
 	return command.InputError{Err: fmt.Errorf("--failed: "+format+"; nothing was started; remove the flag for a full run", args...)}
 }
 

@@ -36,7 +36,7 @@ func NewScreen(out *os.File) *Screen {
 	return s
 }
 
-// Close removes the frame.
+// Close erases the frame. The lines that Write has printed stay on the terminal.
 func (s *Screen) Close() {
 	s.stopHandler()
 	s.draw(nil)

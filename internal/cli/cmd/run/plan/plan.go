@@ -98,7 +98,7 @@ type Plan struct {
 	inputs         *definitions.Set
 	shared         map[string]mount // the workspaces that are directories of an uploaded one
 	unresolved     []Need           // the references by name that have no local definition
-	doubts         []string         // warnings that the run may not use the definitions or files that the user intends
+	caveats        []string         // warnings that the run may not use the definitions or files that the user intends
 	earlierUploads []string         // for a run exported from a cluster, the workspaces that still hold the original run's upload
 }
 

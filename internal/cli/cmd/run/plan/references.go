@@ -109,7 +109,7 @@ func (e *embedder) findInRepository(kind string, remote crds.ResolverRef) (local
 		appendOnce(&e.plan.Notes, fmt.Sprintf("Using your %s for the git reference to this repository", name))
 		return e.counted(file.Objects[0])
 	}
-	appendOnce(&e.plan.doubts, fmt.Sprintf("the %s %s comes from the git server, without your changes, because %s", kind, name, why))
+	appendOnce(&e.plan.caveats, fmt.Sprintf("the %s %s comes from the git server, without your changes, because %s", kind, name, why))
 	return local, nil
 }
 

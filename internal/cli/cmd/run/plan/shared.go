@@ -64,7 +64,7 @@ func (p *Plan) shareUploads(written []crds.WorkspaceBinding) {
 			p.Run.GetAnnotations()[crds.AnnotationWorkspaceRepository] = crds.NoWorkspaceRepository // only a PVC can be shared
 			p.Notes = append(p.Notes, fmt.Sprintf("The workspaces %s and %s name one PVC, so both get the upload", m.upload, w.Name))
 		case slices.ContainsFunc(written, isInside):
-			p.doubts = append(p.doubts,
+			p.caveats = append(p.caveats,
 				fmt.Sprintf("the workspace %q keeps its PVC, which has older files in place of your upload; upload with -w %[1]s=DIR,into=SUBDIR", w.Name))
 		}
 	}

@@ -28,11 +28,11 @@ func (p *Plan) verifyAsWritten(in *Input) (err error) {
 	}
 	for _, workspace := range p.earlierUploads {
 		if !slices.Contains(p.Uploaded(), workspace) {
-			p.doubtf("the workspace %q holds an earlier upload, which tasks may have changed; pass -w %[1]s=./DIR to run on your files", workspace)
+			p.addCaveatf("the workspace %q holds an earlier upload, which tasks may have changed; pass -w %[1]s=./DIR to run on your files", workspace)
 		}
 	}
 	if len(p.Uploads) == 0 && p.args.substitution != nil {
-		p.doubtf("no task gets your files; bind a workspace for them, or check --only, --skip and the when expressions; " +
+		p.addCaveatf("no task gets your files; bind a workspace for them, or check --only, --skip and the when expressions; " +
 			"--clone-task none turns this warning off")
 	}
 	for _, s := range p.Directories() {
@@ -47,12 +47,12 @@ func (p *Plan) verifyAsWritten(in *Input) (err error) {
 			err = errors.Join(err, p.checkClones(users, s, *cmp.Or(in.Uploaded, &git.Checkout{})))
 		}
 	}
-	p.Warnings = append(p.Warnings, p.doubts...)
+	p.Warnings = append(p.Warnings, p.caveats...)
 	return err
 }
 
-func (p *Plan) doubtf(format string, args ...any) {
-	p.doubts = append(p.doubts, fmt.Sprintf(format, args...))
+func (p *Plan) addCaveatf(format string, args ...any) {
+	p.caveats = append(p.caveats, fmt.Sprintf(format, args...))
 }
 
 // checkClones returns an error if the catalog's git-clone would replace an upload with a clone that is not redirected.
@@ -75,7 +75,7 @@ func (p *Plan) checkClones(users []*sourceTask, upload worktree.Source, c git.Ch
 // the user asked for.
 func (p *Plan) VerifyCompleted(completed runspec.Run) (warnings []string, err error) {
 	run, ok := completed.(*crds.PipelineRun)
-	if warnings = slices.Clone(p.doubts); !ok || completed.Succeeded().Status != corev1.ConditionTrue {
+	if warnings = slices.Clone(p.caveats); !ok || completed.Succeeded().Status != corev1.ConditionTrue {
 		return warnings, nil
 	}
 	const nothingRan = "every task was skipped, so nothing ran"
@@ -164,7 +164,7 @@ func (e *embedder) noteRivals(used *lint.Object) {
 	}
 	e.rivalsNoted[used] = true
 	if rivals := e.Definitions.Rivals(used); len(rivals) > 0 {
-		e.plan.doubts = append(e.plan.doubts, fmt.Sprintf("%s is defined in %s, which the run uses, and differently in %s; remove one, or leave it out of -f",
+		e.plan.caveats = append(e.plan.caveats, fmt.Sprintf("%s is defined in %s, which the run uses, and differently in %s; remove one, or leave it out of -f",
 			definitions.Describe(used), used.Position(), collect.List(collect.Map(rivals, (*lint.Object).Position))))
 	}
 }
@@ -186,7 +186,7 @@ func (e *embedder) noteEmbeddedCopies(target *lint.Object) {
 	}
 	unused := collect.Filter(e.Definitions.Objects, func(o *lint.Object) bool { return o.Name != "" && copies[nameRef{o.Kind, o.Name}] })
 	if len(unused) > 0 {
-		e.plan.doubts = append(e.plan.doubts, fmt.Sprintf("the run in %s has its own copy of the definitions in %s, so your edits there do not apply; "+
+		e.plan.caveats = append(e.plan.caveats, fmt.Sprintf("the run in %s has its own copy of the definitions in %s, so your edits there do not apply; "+
 			"leave that run out of -f, or name the definition to run", target.Position(), collect.List(collect.Map(unused, (*lint.Object).Position))))
 	}
 }

@@ -26,7 +26,7 @@ type Flags struct {
 	OnlyFailed, Detach                 bool
 }
 
-// AddTo defines the flags.
+// AddTo defines the flags of "millrace run", so that parsing them fills f.
 func (f *Flags) AddTo(flags *pflag.FlagSet) {
 	flags.StringArrayVarP(&f.Files, "filename", "f", nil, "YAML file or directory to read, or - for stdin; repeatable")
 	flags.StringArrayVarP(&f.Params, "param", "p", nil,

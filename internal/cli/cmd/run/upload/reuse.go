@@ -75,7 +75,7 @@ type reuse struct {
 
 func (r *reuse) active() bool { return r.taken != nil || r.seed != "" }
 
-// NewID returns a value for crds.LabelUpload.
+// NewID returns a value for crds.LabelUpload. IDs sort by the time of their creation, which shows whether a later run has taken over a PVC.
 func NewID() string { return fmt.Sprintf("%016x", time.Now().UnixNano()) }
 
 func digest(values ...any) string {

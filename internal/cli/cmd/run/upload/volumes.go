@@ -50,7 +50,7 @@ type Volumes struct {
 	needsSweep bool // an expired PVC was kept as a seed, or was returned to its owner
 }
 
-// NewVolumes returns the Volumes for a plan.
+// NewVolumes returns Volumes with a source for each of the plan's uploads. It does not contact the cluster.
 func NewVolumes(client *cluster.Client, p *plan.Plan) *Volumes {
 	sources := collect.Map(p.Uploads, func(s worktree.Source) source { return source{Source: s} })
 	return &Volumes{Client: client, plan: p, sources: sources}
