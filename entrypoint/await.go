@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+
+	"millrace/internal/formats/podflag"
 )
 
 // lateValues hold what the controller did not know when it created a prestarted pod. They are final:
@@ -28,7 +30,7 @@ func runAwait(args []string) int {
 	}
 	file, step, predicted := args[0], args[1], args[2:]
 	var dir string
-	if len(predicted) > 1 && predicted[0] == "-chdir" {
+	if len(predicted) > 1 && predicted[0] == podflag.Chdir {
 		dir, predicted = predicted[1], predicted[2:]
 	}
 	s, _ := parseStepFlags(predicted) // only the paths are needed, and they are parsed first

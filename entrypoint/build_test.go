@@ -43,7 +43,7 @@ func TestEntrypointImportsNoThirdPartyOrNetworkPackages(t *testing.T) {
 	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSpace(line)
 		switch {
-		case line == "foreign millrace/entrypoint", line == "foreign millrace/internal/formats/redirect",
+		case line == "foreign millrace/entrypoint", line == "foreign millrace/internal/formats/redirect", line == "foreign millrace/internal/formats/podflag",
 			line == "foreign millrace/internal/formats/buildtools", line == "foreign millrace/internal/formats/logcipher": // what they import is listed too
 		case strings.HasPrefix(line, "foreign "), line == "net", line == "os/exec", line == "crypto/tls":
 			t.Errorf("imports %s", line)

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"io/fs"
@@ -14,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"millrace/internal/formats/logcipher"
+	"millrace/internal/formats/podflag"
 )
 
 // A resultCollector runs in a sidecar if results are reported through logs. After the last step, it
@@ -44,20 +44,20 @@ type resultLine struct {
 
 func parseCollectorFlags(args []string) (resultCollector, error) {
 	var c resultCollector
-	f := flag.NewFlagSet("results", flag.ContinueOnError)
+	f := podflag.NewSet("results")
 	f.SetOutput(io.Discard)
 	c.addFlags(f)
-	f.BoolVar(&c.artifactsEnabled, "artifacts", false, "also print artifacts")
-	f.Func("wait_file", "comma-separated `files` to wait for; FILE.err also ends the wait", commaListFlag(&c.waitFiles))
-	f.StringVar(&c.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
-	f.StringVar(&c.resultsDir, "results_dir", "/tekton/results", "`directory` of the task's results")
-	f.Func("results", "comma-separated `names` of the task's results", commaListFlag(&c.resultNames))
-	f.Func("step_result", "a step result to print, as `step/result`; may be repeated", func(ref string) error {
+	f.BoolVar(&c.artifactsEnabled, podflag.Artifacts, false, "also print artifacts")
+	f.Func(podflag.WaitFile, "comma-separated `files` to wait for; FILE.err also ends the wait", commaListFlag(&c.waitFiles))
+	f.StringVar(&c.terminationPath, podflag.TerminationPath, "/dev/termination-log", "`file` for the termination message")
+	f.StringVar(&c.resultsDir, podflag.ResultsDir, "/tekton/results", "`directory` of the task's results")
+	f.Func(podflag.Results, "comma-separated `names` of the task's results", commaListFlag(&c.resultNames))
+	f.Func(podflag.StepResult, "a step result to print, as `step/result`; may be repeated", func(ref string) error {
 		container, name, _ := strings.Cut(ref, "/")
 		c.stepResults = append(c.stepResults, stepResultRef{container, name})
 		return validateResultRef(ref)
 	})
-	f.Int64Var(&c.maxResultBytes, "max_size", maxMessageBytes, "maximum size of one result, in `bytes`")
+	f.Int64Var(&c.maxResultBytes, podflag.MaxSize, maxMessageBytes, "maximum size of one result, in `bytes`")
 	if err := f.Parse(args); err != nil {
 		return c, err
 	}

@@ -3,12 +3,13 @@ package main
 import (
 	"cmp"
 	"errors"
-	"flag"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
+
+	"millrace/internal/formats/podflag"
 )
 
 const (
@@ -34,9 +35,9 @@ type podLayout struct {
 	stepContainers []string // container names in order
 }
 
-func (l *podLayout) addFlags(f *flag.FlagSet) {
-	f.StringVar(&l.runDir, "run_dir", "/tekton/run", "`directory` with one numbered subdirectory per step")
-	f.Func("steps", "comma-separated container `names` of all steps, in order", commaListFlag(&l.stepContainers))
+func (l *podLayout) addFlags(f podflag.Set) {
+	f.StringVar(&l.runDir, podflag.RunDir, "/tekton/run", "`directory` with one numbered subdirectory per step")
+	f.Func(podflag.Steps, "comma-separated container `names` of all steps, in order", commaListFlag(&l.stepContainers))
 }
 
 func (l podLayout) stepPath(step int, name string) string {

@@ -2,12 +2,13 @@ package main
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/podflag"
 )
 
 // exitStartError is what container runtimes report for a command that cannot start.
@@ -31,17 +32,17 @@ type sidecarSupervisor struct {
 
 func parseSupervisorFlags(args []string) (sidecarSupervisor, error) {
 	var s sidecarSupervisor
-	f := flag.NewFlagSet("sidecar", flag.ContinueOnError)
+	f := podflag.NewSet("sidecar")
 	f.SetOutput(io.Discard)
-	f.StringVar(&s.stopFile, "stop_file", "", "stop the command when this `file` exists, with or without .err")
-	f.StringVar(&s.control, "control", "", "`prefix` of the files with which another container stops the command")
-	f.BoolVar(&s.native, "stay", false, "with -control: keep the container running after the command is stopped")
-	f.StringVar(&s.terminationPath, "termination_path", "/dev/termination-log", "`file` for the termination message")
-	f.IntVar(&s.stopSignal, "stop_signal", int(syscall.SIGTERM), "`number` of the signal that stops the command")
-	f.Func("pre_stop", "a `word` of the command to run before the stop signal; may be repeated", repeatedFlag(&s.preStop))
-	f.DurationVar(&s.preStopSleep, "pre_stop_sleep", 0, "how long to wait before the stop signal")
-	f.Func("mask", "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
-	f.DurationVar(&s.gracePeriod, "grace", 30*time.Second, "how long to wait before killing the command")
+	f.StringVar(&s.stopFile, podflag.StopFile, "", "stop the command when this `file` exists, with or without .err")
+	f.StringVar(&s.control, podflag.Control, "", "`prefix` of the files with which another container stops the command")
+	f.BoolVar(&s.native, podflag.Stay, false, "with -control: keep the container running after the command is stopped")
+	f.StringVar(&s.terminationPath, podflag.TerminationPath, "/dev/termination-log", "`file` for the termination message")
+	f.IntVar(&s.stopSignal, podflag.StopSignal, int(syscall.SIGTERM), "`number` of the signal that stops the command")
+	f.Func(podflag.PreStop, "a `word` of the command to run before the stop signal; may be repeated", repeatedFlag(&s.preStop))
+	f.DurationVar(&s.preStopSleep, podflag.PreStopSleep, 0, "how long to wait before the stop signal")
+	f.Func(podflag.Mask, "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&s.maskArgs))
+	f.DurationVar(&s.gracePeriod, podflag.Grace, 30*time.Second, "how long to wait before killing the command")
 	if err := f.Parse(args); err != nil {
 		return s, err
 	}

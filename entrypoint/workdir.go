@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"millrace/internal/formats/podflag"
 )
 
 // makeSharedDir creates dir and its missing parents, and makes them writable by every user, like an emptyDir. It does not change an
@@ -17,13 +19,13 @@ func makeSharedDir(dir string) error {
 // runMkdir runs the init container that creates working directories. Only a prestarted pod passes a flag.
 func runMkdir(args []string) int {
 	switch {
-	case len(args) > 1 && args[0] == "-await":
+	case len(args) > 1 && args[0] == podflag.Await:
 		if err := awaitContent(args[1], notifySignals()); err != nil {
 			logf("%v", err)
 			return exitForWaitError(err).exitCode
 		}
 		args = args[2:]
-	case len(args) > 0 && args[0] == "-require_root":
+	case len(args) > 0 && args[0] == podflag.RequireRoot:
 		if !overridesPermissions() {
 			logf("the task gets an ordinary pod, because this image does not run as root; to prestart it, set runAsUser or runAsNonRoot")
 			return exitFailed

@@ -39,7 +39,6 @@ package main
 import (
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/signal"
@@ -50,6 +49,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"millrace/internal/formats/podflag"
 	"millrace/internal/formats/secretfiles"
 	"millrace/internal/formats/secretmarks"
 )
@@ -109,23 +109,25 @@ func runFilter(stateDir string, args []string) error {
 	if err := unix.Prctl(unix.PR_SET_DUMPABLE, 0, 0, 0, 0); err != nil {
 		return os.NewSyscallError("prctl", err)
 	}
-	flags := flag.NewFlagSet("filter", flag.ContinueOnError)
-	last := flags.Bool("last", false, "this is the pod's last step")
-	alone := flags.Bool("alone", false, "share no secrets with the steps")
-	explain := flags.Bool("explain", false, "log what is not masked")
-	all := flags.Bool("all", false, "also mask user names, host names and the other parts of a Secret that are usually public")
-	message := flags.String("message", "", "a sidecar's termination message, which is masked at the end")
+	var last, alone, explain, all bool
+	var message string
+	flags := podflag.NewSet("filter")
+	flags.BoolVar(&last, podflag.MaskLast, false, "this is the pod's last step")
+	flags.BoolVar(&alone, podflag.MaskAlone, false, "share no secrets with the steps")
+	flags.BoolVar(&explain, podflag.MaskExplain, false, "log what is not masked")
+	flags.BoolVar(&all, podflag.MaskAll, false, "also mask user names, host names and the other parts of a Secret that are usually public")
+	flags.StringVar(&message, podflag.MaskMessage, "", "a sidecar's termination message, which is masked at the end")
 	shared := defineWorkspaceFlags(flags)
 	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
 	}
-	if *alone {
+	if alone {
 		stateDir = ""
 	}
 	known := newSecrets(stateDir)
-	known.explain, known.public.disabled = *explain, *all
-	if err := loadSecrets(known, given, shared, *last); err != nil {
+	known.explain, known.public.disabled = explain, all
+	if err := loadSecrets(known, given, shared, last); err != nil {
 		return err
 	}
 	outputs, err := openOutputs(known)
@@ -142,10 +144,10 @@ func runFilter(stateDir string, args []string) error {
 	if err := filterOutput(outputs, known); err != nil {
 		return err
 	}
-	if err := maskMessage(*message, known); err != nil {
+	if err := maskMessage(message, known); err != nil {
 		return err
 	}
-	return reportEnd(known, shared, *last)
+	return reportEnd(known, shared, last)
 }
 
 // childrenMayTrace reports whether the step's command could attach a debugger to the entrypoint, and so get the backup.
@@ -208,16 +210,16 @@ func reportEnd(known *secrets, shared *workspaces, last bool) error {
 	return err
 }
 
-func defineWorkspaceFlags(flags *flag.FlagSet) *workspaces {
+func defineWorkspaceFlags(flags podflag.Set) *workspaces {
 	w := &workspaces{}
-	flags.BoolVar(&w.search, "search", false, "report where the step leaves secrets in the shared directories")
-	flags.BoolVar(&w.allFiles, "all_files", false, "also search the files that the step has not changed")
-	flags.Func("shared", "`DIRECTORY=SUBPATH`: a mount of a volume that other tasks use, with = in SUBPATH as %3D", func(value string) error {
+	flags.BoolVar(&w.search, podflag.MaskSearch, false, "report where the step leaves secrets in the shared directories")
+	flags.BoolVar(&w.allFiles, podflag.MaskAllFiles, false, "also search the files that the step has not changed")
+	flags.Func(podflag.MaskShared, "`DIRECTORY=SUBPATH`: a mount of a volume that other tasks use, with = in SUBPATH as %3D", func(value string) error {
 		dir, subPath, _ := strings.CutLast(value, "=")
 		w.mounts = append(w.mounts, mount{dir: filepath.Clean(dir), subPath: strings.ReplaceAll(subPath, "%3D", "=")})
 		return nil
 	})
-	flags.Func("earlier", "the `list` of the secrets that earlier tasks have left", func(value string) error {
+	flags.Func(podflag.MaskEarlier, "the `list` of the secrets that earlier tasks have left", func(value string) error {
 		w.earlier = secretfiles.Locations(value)
 		return nil
 	})
@@ -225,25 +227,27 @@ func defineWorkspaceFlags(flags *flag.FlagSet) *workspaces {
 }
 
 func runScan(args []string) error {
-	flags := flag.NewFlagSet("scan", flag.ContinueOnError)
-	stateDir := flags.String("state", "", "the `directory` with the registered values")
-	onlyNamed := flags.Bool("only_named", false, "look only at the files that a request names")
-	incomplete := flags.String("incomplete", "", "the `reason` why the files may have secrets that the sources do not show")
+	var stateDir, incomplete string
+	var onlyNamed bool
+	flags := podflag.NewSet("scan")
+	flags.StringVar(&stateDir, podflag.MaskState, "", "the `directory` with the registered values")
+	flags.BoolVar(&onlyNamed, podflag.MaskOnlyNamed, false, "look only at the files that a request names")
+	flags.StringVar(&incomplete, podflag.MaskIncomplete, "", "the `reason` why the files may have secrets that the sources do not show")
 	given, err := parseSources(flags, args)
 	if err != nil {
 		return err
 	}
 	var unreadable error
-	if *incomplete != "" {
-		unreadable = errors.New(*incomplete)
+	if incomplete != "" {
+		unreadable = errors.New(incomplete)
 	}
 	for _, v := range given.volumes {
 		v.foreign = true
 	}
-	known := newSecrets(*stateDir)
+	known := newSecrets(stateDir)
 	known.patternsOf = patternsInFiles
 	given.addTo(known)
-	return serveScans(known, *onlyNamed, unreadable, os.Stdin, os.Stdout)
+	return serveScans(known, onlyNamed, unreadable, os.Stdin, os.Stdout)
 }
 
 // sources holds the secrets that the arguments name.
@@ -263,17 +267,17 @@ func (given sources) addTo(known *secrets) {
 }
 
 // parseSources parses the arguments with the flags of SOURCES added.
-func parseSources(flags *flag.FlagSet, args []string) (given sources, _ error) {
+func parseSources(flags podflag.Set, args []string) (given sources, _ error) {
 	publicCopies := map[string]string{}
-	flags.Func("value", "a `secret` from an earlier task's result", func(value string) error {
+	flags.Func(podflag.MaskValue, "a `secret` from an earlier task's result", func(value string) error {
 		given.values = append(given.values, value)
 		return nil
 	})
-	flags.Func("variables", "the `names` of secret variables, as NAME or NAME..KEY and separated by =", func(value string) error {
+	flags.Func(podflag.MaskVariables, "the `names` of secret variables, as NAME or NAME..KEY and separated by =", func(value string) error {
 		given.variables = append(given.variables, strings.Split(value, "=")...)
 		return nil
 	})
-	flags.Func("public", "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {
+	flags.Func(podflag.MaskPublic, "`PATH=COPY`: the files of PATH that are also in COPY are not secret", func(value string) error {
 		original, duplicate, ok := strings.CutLast(value, "=")
 		if !ok {
 			return errors.New("want PATH=COPY")

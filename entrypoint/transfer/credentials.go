@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"flag"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 
+	"millrace/internal/formats/podflag"
 	"millrace/internal/network/logins"
 )
 
@@ -22,32 +22,32 @@ type credentials struct {
 }
 
 // addCredentialFlags registers the flags that name credential Secrets. They match the entrypoint's flags. An unreadable Secret is skipped.
-func addCredentialFlags(flags *flag.FlagSet) *credentials {
+func addCredentialFlags(flags podflag.Set) *credentials {
 	c := &credentials{}
-	flags.StringVar(&c.dir, "creds_secrets_dir", "/tekton/creds-secrets", "`directory` where the Secrets are mounted; must precede them")
+	flags.StringVar(&c.dir, podflag.CredsSecretsDir, "/tekton/creds-secrets", "`directory` where the Secrets are mounted; must precede them")
 	add := func(flagName, usage string, read func(value string) map[string]authn.AuthConfig) {
 		flags.Func(flagName, usage, func(value string) error {
 			c.readers = append(c.readers, func() map[string]authn.AuthConfig { return read(value) })
 			return nil
 		})
 	}
-	add("docker-config", "name of a `secret` of type kubernetes.io/dockerconfigjson", func(secret string) map[string]authn.AuthConfig {
+	add(podflag.DockerConfig, "name of a `secret` of type kubernetes.io/dockerconfigjson", func(secret string) map[string]authn.AuthConfig {
 		var config struct {
 			Auths map[string]authn.AuthConfig `json:"auths"`
 		}
 		_ = json.Unmarshal(c.read(secret, ".dockerconfigjson"), &config)
 		return config.Auths
 	})
-	add("docker-cfg", "name of a `secret` of type kubernetes.io/dockercfg", func(secret string) (auths map[string]authn.AuthConfig) {
+	add(podflag.DockerCfg, "name of a `secret` of type kubernetes.io/dockercfg", func(secret string) (auths map[string]authn.AuthConfig) {
 		_ = json.Unmarshal(c.read(secret, ".dockercfg"), &auths)
 		return auths
 	})
-	add("basic-docker", "basic-auth Secret for a registry, as `secret=url`", func(value string) map[string]authn.AuthConfig {
+	add(podflag.BasicDocker, "basic-auth Secret for a registry, as `secret=url`", func(value string) map[string]authn.AuthConfig {
 		secret, url, _ := strings.Cut(value, "=")
 		return map[string]authn.AuthConfig{url: {Username: string(c.read(secret, "username")), Password: string(c.read(secret, "password"))}}
 	})
-	for _, unused := range []string{"basic-git", "ssh-git"} {
-		flags.String(unused, "", "ignored")
+	for _, unused := range []string{podflag.BasicGit, podflag.SSHGit} {
+		flags.StringVar(new(string), unused, "", "ignored")
 	}
 	return c
 }

@@ -15,7 +15,6 @@ import (
 	"encoding/gob"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"log"
 	"os"
@@ -30,6 +29,7 @@ import (
 
 	"millrace/internal/files/layers"
 	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/podflag"
 )
 
 // A transfer holds the flags of the subcommands "pull" and "push". Workspace number i is mounted at <dir>/<i>.
@@ -78,7 +78,7 @@ func main() {
 }
 
 func configureProcess() {
-	if slices.Contains(os.Args, "-caches") {
+	if slices.Contains(os.Args, podflag.TransferCaches) {
 		syscall.Umask(0)
 		debug.SetMemoryLimit(48 << 20)
 	}
@@ -86,41 +86,43 @@ func configureProcess() {
 
 func run(ctx context.Context, args []string) (message string, _ error) {
 	var t transfer
-	flags := flag.NewFlagSet("transfer", flag.ContinueOnError)
-	flags.StringVar(&t.dir, "dir", "/tekton/transfer", "`directory` of the volumes")
-	flags.StringVar(&t.author, "author", "", "the `task` to name in a conflict")
-	flags.Func("wait_file", "a step's post `file`, which ends in .err after a failure; may be repeated", func(value string) error {
+	flags := podflag.NewSet("transfer")
+	flags.StringVar(&t.dir, podflag.TransferDir, "/tekton/transfer", "`directory` of the volumes")
+	flags.StringVar(&t.author, podflag.TransferAuthor, "", "the `task` to name in a conflict")
+	flags.Func(podflag.WaitFile, "a step's post `file`, which ends in .err after a failure; may be repeated", func(value string) error {
 		t.postFiles = append(t.postFiles, value)
 		return nil
 	})
-	flags.Func("sidecars", "the control `files` of sidecars to stop together, separated by commas; may be repeated", func(value string) error {
+	flags.Func(podflag.TransferSidecars, "the control `files` of sidecars to stop together, separated by commas; may be repeated", func(value string) error {
 		t.sidecars = append(t.sidecars, strings.Split(value, ","))
 		return nil
 	})
-	flags.Func("workspace", "a workspace as `NAME=DIGESTS`; may be repeated", func(value string) error {
+	flags.Func(podflag.TransferWorkspace, "a workspace as `NAME=DIGESTS`; may be repeated", func(value string) error {
 		t.workspaces = append(t.workspaces, value)
 		return nil
 	})
-	flags.Func("step_mount", "where a step mounts a workspace, as `NUMBER:DIRECTORY[:SUBPATH]`; may be repeated", t.stepMounts.add)
-	flags.Func("caches", "the caches, as `JSON`", func(value string) error { return json.Unmarshal([]byte(value), &t.caches) })
-	flags.Func("source", "a `directory` with the task's sources; may be repeated", func(value string) error {
+	flags.Func(podflag.TransferStepMount, "where a step mounts a workspace, as `NUMBER:DIRECTORY[:SUBPATH]`; may be repeated", t.stepMounts.add)
+	flags.Func(podflag.TransferCaches, "the caches, as `JSON`", func(value string) error { return json.Unmarshal([]byte(value), &t.caches) })
+	flags.Func(podflag.TransferSource, "a `directory` with the task's sources; may be repeated", func(value string) error {
 		t.sources = append(t.sources, value)
 		return nil
 	})
-	flags.Func("mask", "a `word` of the command that checks a cache for secrets; may be repeated", func(value string) error {
+	flags.Func(podflag.TransferMask, "a `word` of the command that checks a cache for secrets; may be repeated", func(value string) error {
 		t.maskCommand = append(t.maskCommand, value)
 		return nil
 	})
-	flags.DurationVar(&t.timeLimit, "time_limit", cachespec.TimeLimit(0), "how long restoring or saving all caches may take")
-	flags.BoolVar(&t.retry, "retry", false, "an earlier attempt may have left a partly restored cache")
-	flags.StringVar(&t.lateValues, "await", "", "the `file` in which a prestarted pod gets its digests")
-	flags.BoolVar(&t.early, "early", false, "restore the caches before that file has content")
-	flags.StringVar(&t.exclude, "exclude", "", "`patterns` of the paths whose changes are not pushed")
-	flags.StringVar(&t.identical, "identical", "", "`patterns` of the paths to which parallel tasks may write the same content")
-	flags.BoolVar(&t.allowConflicts, "allow_conflicts", false, "report a conflict and keep one version, instead of failing")
-	flags.BoolVar(&t.ignoreOwners, "ignore_owners", false, "take ownership of the files, unless run as root")
-	group := flags.Int("fs_group", -1, "the pod's fsGroup, as an `ID`")
-	onRootMismatch := flags.Bool("on_root_mismatch", false, "the pod's fsGroupChangePolicy is OnRootMismatch")
+	flags.DurationVar(&t.timeLimit, podflag.TransferTimeLimit, cachespec.TimeLimit(0), "how long restoring or saving all caches may take")
+	flags.BoolVar(&t.retry, podflag.TransferRetry, false, "an earlier attempt may have left a partly restored cache")
+	flags.StringVar(&t.lateValues, podflag.Await, "", "the `file` in which a prestarted pod gets its digests")
+	flags.BoolVar(&t.early, podflag.TransferEarly, false, "restore the caches before that file has content")
+	flags.StringVar(&t.exclude, podflag.TransferExclude, "", "`patterns` of the paths whose changes are not pushed")
+	flags.StringVar(&t.identical, podflag.TransferIdentical, "", "`patterns` of the paths to which parallel tasks may write the same content")
+	flags.BoolVar(&t.allowConflicts, podflag.TransferAllowConflicts, false, "report a conflict and keep one version, instead of failing")
+	flags.BoolVar(&t.ignoreOwners, podflag.TransferIgnoreOwners, false, "take ownership of the files, unless run as root")
+	var group int
+	flags.IntVar(&group, podflag.TransferFSGroup, -1, "the pod's fsGroup, as an `ID`")
+	var onRootMismatch bool
+	flags.BoolVar(&onRootMismatch, podflag.TransferOnRootMismatch, false, "the pod's fsGroupChangePolicy is OnRootMismatch")
 	connect := addRepositoryFlags(flags)
 	var more []string
 	if err := json.Unmarshal([]byte(cmp.Or(os.Getenv(cachespec.FlagsVariable), "[]")), &more); err != nil {
@@ -129,11 +131,11 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	if err := flags.Parse(slices.Concat(more, args)); err != nil {
 		return "", err
 	}
-	if *group < 0 {
-		*group = assignedFSGroup(filepath.Dir(t.stateFile()))
+	if group < 0 {
+		group = assignedFSGroup(filepath.Dir(t.stateFile()))
 	}
-	if *group >= 0 {
-		t.group = &layers.FSGroup{ID: *group, OnRootMismatch: *onRootMismatch}
+	if group >= 0 {
+		t.group = &layers.FSGroup{ID: group, OnRootMismatch: onRootMismatch}
 	}
 	var err error
 	if t.repository, err = connect(); err != nil {

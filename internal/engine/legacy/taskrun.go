@@ -8,6 +8,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // WithOptionalSource marks a variable's Secret or ConfigMap as optional. It is for a stepTemplate variable that a step redeclares with an
@@ -27,7 +28,7 @@ func WithOptionalSource(variable corev1.EnvVar) corev1.EnvVar {
 func StepsHoldLock(pod *corev1.Pod) bool {
 	for _, c := range pod.Spec.Containers { // a webhook may put its container before the steps
 		if layout.IsStep(c.Name) {
-			return slices.Contains(c.Args[:max(0, slices.Index(c.Args, "-step"))], layout.LockFlag)
+			return slices.Contains(c.Args[:max(0, slices.Index(c.Args, podflag.Step))], podflag.Lock)
 		}
 	}
 	return false

@@ -55,10 +55,6 @@ func IsInjected(container string) bool {
 const (
 	Entrypoint       = crds.PathBin + "/entrypoint"
 	SuperviseCommand = "sidecar"
-	MaxSizeFlag      = "-max_size"
-	LockFlag         = "-lock" // makes a step hold a lock until it exits, so that a trailing container can detect a killed step
-
-	AwaitFlag = "-await" // makes an init container of a waiting pod wait for adoption
 )
 
 // ArtifactsFile is the relative path of the file in which a step or task reports its artifacts. The

@@ -32,7 +32,7 @@ func DefinitionDigest(definition metav1.Object) string {
 	return fmt.Sprint(definition.GetUID(), "/", definition.GetGeneration())
 }
 
-// LoginsDigest returns the State.Digest of mounted.Logins, from the mounted.LoginFlags of the Secrets. It is empty if there are none.
+// LoginsDigest returns the State.Digest of mounted.Logins, from the LoginFlags of the Secrets. It is empty if there are none.
 func LoginsDigest(flags []string) string {
 	if len(flags) == 0 {
 		return ""
@@ -81,7 +81,7 @@ func readLogins(ctx context.Context, client rest.Interface, namespace, name stri
 		if _, err := get(ctx, client, namespace, mounted.Secret, name, &secret); err != nil {
 			return State{}, err
 		}
-		flags = append(flags, mounted.LoginFlags(&secret)...)
+		flags = append(flags, LoginFlags(&secret)...)
 	}
 	return State{Digest: LoginsDigest(flags)}, nil
 }

@@ -22,12 +22,11 @@ import (
 	"millrace/internal/formats/buildcache"
 	"millrace/internal/formats/cachespec"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
-const (
-	cachesFlag = "-caches" // the first argument of both containers
-	idPrefix   = "cache-"  // starts the names of the volumes that are added, after layout.VolumePrefix
-)
+// idPrefix starts the names of the volumes that are added, after layout.VolumePrefix.
+const idPrefix = "cache-"
 
 // addToPod gives the steps the volumes of their caches, and adds the containers that restore and save them. A cache that
 // cannot be used is left out, with a warning in the pod's annotation crds.AnnotationCacheWarnings.
@@ -93,8 +92,8 @@ func (p *placer) addContainers(scan func(*pod.Draft) pod.StepAddition) {
 	restore.VolumeMounts = append(restore.VolumeMounts, p.mounts...)
 	p.mountSources(&restore)
 	save := transfer.AfterSteps(&p.Draft, restore)
-	flags := []string{"-max_silence=" + cachespec.MaxSilence.String(), "-time_limit=" + cachespec.TimeLimit(p.Timeout).String()}
-	restore.Env = append(restore.Env, flagsVariable(append(flags, "-retry="+strconv.FormatBool(layout.Attempt(p.Run) > 0))))
+	flags := []string{podflag.TransferMaxSilence + "=" + cachespec.MaxSilence.String(), podflag.TransferTimeLimit + "=" + cachespec.TimeLimit(p.Timeout).String()}
+	restore.Env = append(restore.Env, flagsVariable(append(flags, podflag.TransferRetry+"="+strconv.FormatBool(layout.Attempt(p.Run) > 0))))
 
 	var secrets pod.StepAddition
 	if scan != nil && slices.ContainsFunc(p.uses, func(use buildcache.Use) bool { return !use.ReadOnly }) {
@@ -103,10 +102,10 @@ func (p *placer) addContainers(scan func(*pod.Draft) pod.StepAddition) {
 	save.Env = slices.Concat(save.Env, secrets.Env, []corev1.EnvVar{flagsVariable(append(flags, secrets.Flags...))})
 	save.EnvFrom, save.VolumeMounts = secrets.EnvFrom, append(save.VolumeMounts, secrets.Mounts...)
 
-	restoreArgs := slices.Concat(restore.Args, []string{"-author", p.Run.Name, "restore"}) // only release 0.6 uses the author
+	restoreArgs := slices.Concat(restore.Args, []string{podflag.TransferAuthor, p.Run.Name, "restore"}) // only release 0.6 uses the author
 	saveArgs := slices.Concat(save.Args, []string{"save"})
 	args := func(created *corev1.Pod) (_, _ []string) {
-		first := []string{cachesFlag, pod.EscapeDollars(string(pod.EncodeJSON(withStatesOf(created, p.uses))))}
+		first := []string{podflag.TransferCaches, pod.EscapeDollars(string(pod.EncodeJSON(withStatesOf(created, p.uses))))}
 		return slices.Concat(first, restoreArgs), slices.Concat(first, saveArgs)
 	}
 	restore.Name, save.Name = layout.RestoreContainer, layout.SaveContainer
@@ -117,7 +116,7 @@ func (p *placer) addContainers(scan func(*pod.Draft) pod.StepAddition) {
 	}
 	p.added.Init, p.added.Trailing = []corev1.Container{restore}, []corev1.Container{save}
 	p.added.Volumes = slices.Concat(p.added.Volumes, secrets.Volumes, []corev1.Volume{pod.EmptyDir(transfer.StateVolume)})
-	p.added.Late = &pod.Late{Name: "caches", Value: states, Args: args, EarlyFlag: "-early"}
+	p.added.Late = &pod.Late{Name: "caches", Value: states, Args: args, EarlyFlag: podflag.TransferEarly}
 }
 
 // withStatesOf returns uses with the states that an existing pod restores, so that the rest of two pods can be compared. created may be nil.
@@ -229,7 +228,7 @@ func (p *placer) mountSources(c *corev1.Container) {
 		for _, step := range p.Steps {
 			for _, m := range step.VolumeMounts {
 				if dir := pod.EscapeDollars(path.Join(root, m.SubPath)); m.Name == v.Name && !slices.Contains(dirs, dir) {
-					dirs = append(dirs, "-source", dir)
+					dirs = append(dirs, podflag.TransferSource, dir)
 				}
 			}
 		}

@@ -19,19 +19,20 @@ import (
 	"millrace/internal/formats/buildtools"
 	"millrace/internal/formats/cachespec"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // usesOf returns the pod's caches. Adoption can change what they restore, but not the scope that they save to.
 func usesOf(pod *corev1.Pod) (uses []buildcache.Use) {
 	i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool {
-		return c.Name == layout.SaveContainer && len(c.Args) > 1 && c.Args[0] == cachesFlag
+		return c.Name == layout.SaveContainer && len(c.Args) > 1 && c.Args[0] == podflag.TransferCaches
 	})
 	if i < 0 || json.Unmarshal([]byte(strings.ReplaceAll(pod.Spec.Containers[i].Args[1], "$$", "$")), &uses) != nil {
 		return nil
 	}
 	// An ordinary pod could inherit the annotation from its run.
 	waited := slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool {
-		return c.Name == layout.RestoreContainer && slices.Contains(c.Command, layout.AwaitFlag)
+		return c.Name == layout.RestoreContainer && slices.Contains(c.Command, podflag.Await)
 	})
 	var late []struct {
 		Caches []buildcache.Entry `json:"caches"`

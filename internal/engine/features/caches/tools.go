@@ -11,6 +11,7 @@ import (
 	"millrace/internal/formats/buildcache"
 	"millrace/internal/formats/buildtools"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // configureTools tells each step's entrypoint about the caches of known tools. The entrypoint sets their variables, because
@@ -19,11 +20,11 @@ func (p *placer) configureTools() {
 	var flags []string
 	for i, use := range p.uses {
 		if use.Chosen || buildtools.NeedsSettings(use.Name, p.dirs[i]) {
-			flags = append(flags, "-cache", pod.EscapeDollars(use.Name+"="+p.dirs[i]))
+			flags = append(flags, podflag.Cache, pod.EscapeDollars(use.Name+"="+p.dirs[i]))
 		}
 	}
 	for _, entry := range p.emptied { // the entrypoint creates the directory
-		flags = append(flags, "-cache", pod.EscapeDollars(entry))
+		flags = append(flags, podflag.Cache, pod.EscapeDollars(entry))
 	}
 	if len(flags) == 0 {
 		return
@@ -37,7 +38,7 @@ func (p *placer) configureTools() {
 		own := slices.Clone(flags)
 		for _, m := range step.VolumeMounts {
 			if chosen && p.Volume(m.Name).EmptyDir == nil && !m.ReadOnly && !pod.IsAlwaysReadOnly(m.Name, p.Volumes) {
-				own = append(own, "-lasting_dir", pod.EscapeDollars(validation.InContainer(m.MountPath)))
+				own = append(own, podflag.LastingDir, pod.EscapeDollars(validation.InContainer(m.MountPath)))
 			}
 		}
 		p.added.Steps = append(p.added.Steps, pod.StepAddition{Flags: own})

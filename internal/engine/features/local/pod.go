@@ -9,6 +9,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 const (
@@ -37,14 +38,14 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 		step := &a.Steps[i]
 		step.EntrypointImage = c.Image == crds.ImageEntrypoint
 		if hasRepository {
-			step.Flags = []string{"-repository", crds.PathRepository}
+			step.Flags = []string{podflag.Repository, crds.PathRepository}
 		}
 		if pauses {
 			// A paused step saves its env variables, which may be secret. Each step therefore gets its own in-memory volume.
 			volume := pod.EmptyDir(layout.VolumePrefix + "pause-" + strconv.Itoa(i))
 			volume.EmptyDir.Medium = corev1.StorageMediumMemory
 			step.Volumes, step.Mounts = []corev1.Volume{volume}, []corev1.VolumeMount{{Name: volume.Name, MountPath: pauseDir}}
-			step.Flags = append(step.Flags, "-pause_dir", pauseDir)
+			step.Flags = append(step.Flags, podflag.PauseDir, pauseDir)
 			step.NeedsWorkingDir = true // a debugging shell starts there
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/podflag"
 )
 
 // TaskRuns attaches the feature to the TaskRun reconciler.
@@ -93,7 +94,7 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 	for i, c := range d.Steps {
 		options := workspaceOptions(d, c, search)
 		if i == len(d.Steps)-1 {
-			options = append(options, "-last")
+			options = append(options, podflag.MaskLast)
 		}
 		step := filterFor(d, c, passed, options...)
 		step.Volumes = slices.Insert(step.Volumes, 0, state)
@@ -107,13 +108,13 @@ func addToPod(d *pod.Draft) (a pod.Addition) {
 // filterFor returns what a container needs to run the filter with these options.
 func filterFor(d *pod.Draft, c corev1.Container, passed []string, options ...string) pod.StepAddition {
 	if modeOf(d) == always {
-		options = append(options, "-explain", "-all")
+		options = append(options, podflag.MaskExplain, podflag.MaskAll)
 	}
 	a, secretArgs := findSecrets(d, c, passed)
 	names, unnamed := nameSecretVariables(d, c)
 	a.Env, a.EnvFrom = copySecretVariables(unnamed)
 	for _, arg := range slices.Concat([]string{"filter"}, options, names, secretArgs) {
-		a.Flags = append(a.Flags, "-mask", pod.EscapeDollars(arg))
+		a.Flags = append(a.Flags, podflag.Mask, pod.EscapeDollars(arg))
 	}
 	return a
 }
@@ -135,16 +136,16 @@ func Scan(d *pod.Draft) (scan pod.StepAddition) {
 	}
 	scan, secretArgs := findSecrets(d, all, passedSecrets(d.Run))
 	scan.Env, scan.EnvFrom = copySecretVariables(all)
-	command := []string{maskProgramPathInImage, "scan", "-state=" + maskStateDir}
+	command := []string{maskProgramPathInImage, "scan", podflag.MaskState + "=" + maskStateDir}
 	if !masksSteps(d) && !isGivenSecrets(d, all) { // the pod's own API token cannot be in the files that it has restored
-		command = append(command, "-only_named")
+		command = append(command, podflag.MaskOnlyNamed)
 	}
 	sharesFiles := func(c corev1.Container) bool { return len(sharedMounts(d, c)) > 0 }
 	if why := logsecrets.UnknownSecrets(d.Run); why != "" && slices.ContainsFunc(d.Steps, sharesFiles) {
-		command = append(command, "-incomplete="+why)
+		command = append(command, podflag.MaskIncomplete+"="+why)
 	}
 	for _, word := range append(command, secretArgs...) {
-		scan.Flags = append(scan.Flags, "-mask", word)
+		scan.Flags = append(scan.Flags, podflag.TransferMask, word)
 	}
 	scan.Mounts = slices.Concat(all.VolumeMounts, scan.Mounts)
 	if masksSteps(d) { // for the registered values

@@ -11,6 +11,7 @@ import (
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/podflag"
 )
 
 // The filter runs in the container that it masks, so it takes up to filterBytes from that container's memory limit. That hardly
@@ -58,7 +59,7 @@ type roomRejected bool
 func dropRoom(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
 	mayBeRaised := func(c corev1.Container) bool {
 		limit := c.Resources.Limits.Memory().Value()
-		return slices.Contains(c.Args, "-mask") && limit > filterBytes && limit <= smallLimitBytes+filterBytes
+		return slices.Contains(c.Args, podflag.Mask) && limit > filterBytes && limit <= smallLimitBytes+filterBytes
 	}
 	if bool(notes.Get[roomRejected](p.Notes)) || !planner.IsQuotaExceeded(err) && !planner.MayRejectImageVolume(err) ||
 		!slices.ContainsFunc(slices.Concat(rejected.Spec.InitContainers, rejected.Spec.Containers), mayBeRaised) {

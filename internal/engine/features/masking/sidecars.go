@@ -10,6 +10,7 @@ import (
 	"millrace/internal/engine/logsecrets"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 	"millrace/internal/formats/secretmarks"
 )
 
@@ -29,8 +30,8 @@ func maskSidecars(d *pod.Draft, a *pod.Addition) {
 		switch {
 		case !hasSecrets && !canReadEarlierSecrets(d, c):
 		case modeOf(d) != never && len(c.Command) > 0 && !pod.IsInitSystem(c.Command[0]):
-			message := "-message=" + cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
-			filter := filterFor(d, c, passed, append(workspaceOptions(d, c, false), "-alone", message)...)
+			message := podflag.MaskMessage + "=" + cmp.Or(c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
+			filter := filterFor(d, c, passed, append(workspaceOptions(d, c, false), podflag.MaskAlone, message)...)
 			c = withFilter(c, filter)
 			c.Resources = withRoomForFilter(d, c.Resources)
 			a.Programs, a.Volumes = []string{maskProgramPathInImage}, pod.AppendNew(a.Volumes, filter.Volumes...)

@@ -12,6 +12,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/podflag"
 	"millrace/internal/formats/secretmarks"
 )
 
@@ -45,7 +46,7 @@ func passedSecrets(run *crds.TaskRun) (pieces []string) {
 // sources, the container gets a copy with only those, so that the program can tell the files apart.
 func findSecrets(d *pod.Draft, c corev1.Container, passed []string) (a pod.StepAddition, args []string) {
 	for _, value := range passed {
-		args = append(args, "-value="+value)
+		args = append(args, podflag.MaskValue+"="+value)
 	}
 	var paths []string
 	for _, mount := range c.VolumeMounts {
@@ -63,7 +64,7 @@ func findSecrets(d *pod.Draft, c corev1.Container, passed []string) (a pod.StepA
 		mount.Name, mount.MountPath = pod.MaskStateVolume+"-public-"+strconv.Itoa(i), path.Join(publicFilesDir, strconv.Itoa(len(paths)))
 		a.Volumes = pod.AppendNew(a.Volumes, corev1.Volume{Name: mount.Name, Projected: public})
 		a.Mounts = append(a.Mounts, mount)
-		args = append(args, "-public="+dir+"="+mount.MountPath)
+		args = append(args, podflag.MaskPublic+"="+dir+"="+mount.MountPath)
 	}
 	return a, slices.Concat(args, paths, []string{accountTokenPath})
 }

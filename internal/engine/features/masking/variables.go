@@ -10,6 +10,7 @@ import (
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
+	"millrace/internal/formats/podflag"
 )
 
 // This file tells the mask program which variables come from a Secret. It names them where it can, because the kernel limits the size
@@ -68,7 +69,7 @@ func nameSecretVariables(d *pod.Draft, c corev1.Container) (args []string, rest 
 	}
 	const namesPerArgument = 200
 	for some := range slices.Chunk(names, namesPerArgument) {
-		args = append(args, "-variables="+strings.Join(some, "="))
+		args = append(args, podflag.MaskVariables+"="+strings.Join(some, "="))
 	}
 	return args, rest
 }
@@ -101,7 +102,7 @@ func measureBeforePod(pl *planner.Planner, p planner.Plan) planner.Plan {
 	var unknown measureSecrets
 	for _, c := range slices.Concat(pl.Built.Pod.Spec.InitContainers, pl.Built.Pod.Spec.Containers) {
 		for _, source := range c.EnvFrom {
-			if source.SecretRef == nil || !strings.HasPrefix(source.Prefix, secretCopyPrefix) || !slices.Contains(c.Args, "-mask") {
+			if source.SecretRef == nil || !strings.HasPrefix(source.Prefix, secretCopyPrefix) || !slices.Contains(c.Args, podflag.Mask) {
 				continue
 			}
 			if _, ok := known[source.SecretRef.Name]; !ok {

@@ -20,6 +20,7 @@ import (
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
+	"millrace/internal/formats/podflag"
 	"millrace/internal/formats/secretfiles"
 )
 
@@ -28,9 +29,6 @@ import (
 
 // filesResult names a pseudo-result of a child, which holds its locations. A rerun reuses it with the other results.
 const filesResult = "(secret files)"
-
-// searchFlag makes a filter report where its step has left secrets.
-const searchFlag = "-search"
 
 // sharedMounts returns a container's mounts of the workspaces whose files other tasks get too.
 func sharedMounts(d *pod.Draft, c corev1.Container) (mounts []corev1.VolumeMount) {
@@ -64,19 +62,19 @@ func canReadEarlierSecrets(d *pod.Draft, c corev1.Container) bool {
 func workspaceOptions(d *pod.Draft, c corev1.Container, search bool) (options []string) {
 	mounts := sharedMounts(d, c)
 	if canReadEarlierSecrets(d, c) {
-		options = append(options, "-earlier="+d.Run.Annotations[crds.AnnotationSecretFiles])
+		options = append(options, podflag.MaskEarlier+"="+d.Run.Annotations[crds.AnnotationSecretFiles])
 	}
 	if search && canWrite(mounts) {
-		options = append(options, searchFlag)
+		options = append(options, podflag.MaskSearch)
 		if len(d.Status.RetriesStatus) > 0 { // the failed attempt may have been killed before its report
-			options = append(options, "-all_files")
+			options = append(options, podflag.MaskAllFiles)
 		}
 	}
 	if len(options) == 0 {
 		return nil
 	}
 	for _, m := range mounts {
-		options = append(options, "-shared="+validation.InContainer(m.MountPath)+"="+strings.ReplaceAll(m.SubPath, "=", "%3D"))
+		options = append(options, podflag.MaskShared+"="+validation.InContainer(m.MountPath)+"="+strings.ReplaceAll(m.SubPath, "=", "%3D"))
 	}
 	return options
 }
@@ -86,7 +84,7 @@ func canWrite(mounts []corev1.VolumeMount) bool {
 }
 
 func searches(p *corev1.Pod) bool {
-	return slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, searchFlag) })
+	return slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, podflag.MaskSearch) })
 }
 
 // recordLocations stores where the steps have left secrets. Until each has reported, the list is incomplete, and it stays so if the pod vanishes.
@@ -104,7 +102,7 @@ func recordLocations(pl *planner.Planner, s crds.TaskRunStatus) crds.TaskRunStat
 	for _, c := range pl.Pod.Spec.Containers {
 		report, skipped := status.SecretFiles(pl.Pod, c.Name)
 		hasNothingToReport := skipped && len(s.RetriesStatus) == 0 // in a retry, the step also reports for the failed attempt
-		if report == "" && !hasNothingToReport && slices.Contains(c.Args, searchFlag) {
+		if report == "" && !hasNothingToReport && slices.Contains(c.Args, podflag.MaskSearch) {
 			report = secretfiles.Unknown
 		}
 		lists = append(lists, report)

@@ -18,6 +18,7 @@ import (
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // These are the feature's notes: a prediction for a run that does not exist yet, and why an adoption failed.
@@ -178,6 +179,6 @@ func podProblem(pod *corev1.Pod, nodeState string, now time.Time) string {
 func awaitsRootCheck(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool {
 		s := status.ContainerStatus(pod, c.Name)
-		return slices.Contains(c.Command, requireRootFlag) && s.State.Terminated == nil
+		return slices.Contains(c.Command, podflag.RequireRoot) && s.State.Terminated == nil
 	})
 }

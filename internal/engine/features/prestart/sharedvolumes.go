@@ -12,6 +12,7 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // sharedVolumes names the volumes whose files depend on earlier tasks. A waiting pod must not change them, or hold on to a directory
@@ -20,9 +21,6 @@ import (
 // The general solution is an init container that waits for adoption, so that later containers start as in an ordinary pod. It is
 // always one that the pod has anyway, because another container would leave less room for results.
 type sharedVolumes map[string]bool
-
-// requireRootFlag makes an init container fail unless its user can create any directory.
-const requireRootFlag = "-require_root"
 
 func sharedVolumesOf(built pod.Output) sharedVolumes {
 	shared, volumes := sharedVolumes{}, built.Pod.Spec.Volumes
@@ -64,7 +62,7 @@ func (shared sharedVolumes) deferChanges(p *corev1.Pod, additions []pod.Addition
 }
 
 func awaitAdoption(c *corev1.Container) {
-	c.Command, c.VolumeMounts = append(c.Command, layout.AwaitFlag, lateValuesPath), append(c.VolumeMounts, lateValuesMount())
+	c.Command, c.VolumeMounts = append(c.Command, podflag.Await, lateValuesPath), append(c.VolumeMounts, lateValuesMount())
 }
 
 // moveWorkingDirsToSteps lets the steps' containers start early, and create and enter their working directories after adoption.
@@ -74,7 +72,7 @@ func (shared sharedVolumes) moveWorkingDirsToSteps(p *corev1.Pod, additions []po
 	var initializers []*corev1.Container
 	for i := range p.Spec.InitContainers {
 		if c := &p.Spec.InitContainers[i]; strings.HasPrefix(c.Name, layout.WorkingDirInitializer) {
-			c.Command, initializers = append(c.Command, requireRootFlag), append(initializers, c)
+			c.Command, initializers = append(c.Command, podflag.RequireRoot), append(initializers, c)
 			c.Args = shared.withoutSharedDirs(c, stepsOf(p))
 			if !mayRunAsRoot(c.SecurityContext, p.Spec.SecurityContext) {
 				return false
@@ -89,7 +87,7 @@ func (shared sharedVolumes) moveWorkingDirsToSteps(p *corev1.Pod, additions []po
 		fixed := slices.ContainsFunc(additions, func(a pod.Addition) bool { return len(a.Steps) > 0 && a.Steps[i].NeedsWorkingDir })
 		inSharedVolume := shared[mount.Name] && !mount.ReadOnly && !strings.Contains(step.WorkingDir, "..")
 		if inSharedVolume && checked && !fixed {
-			step.Command, step.WorkingDir = append(step.Command, "-chdir", pod.EscapeDollars(path.Clean(step.WorkingDir))), "/"
+			step.Command, step.WorkingDir = append(step.Command, podflag.Chdir, pod.EscapeDollars(path.Clean(step.WorkingDir))), "/"
 		}
 	}
 	return !slices.ContainsFunc(stepsOf(p), shared.changedByStartOf)
@@ -118,7 +116,7 @@ func mayRunAsRoot(c *corev1.SecurityContext, p *corev1.PodSecurityContext) bool 
 // changedEarlyBy reports whether a waiting pod would change a shared volume before its adoption.
 func (shared sharedVolumes) changedEarlyBy(p *corev1.Pod) bool {
 	for _, c := range p.Spec.InitContainers {
-		if changes := shared.changedByStartOf(&c); changes || slices.Contains(c.Command, layout.AwaitFlag) {
+		if changes := shared.changedByStartOf(&c); changes || slices.Contains(c.Command, podflag.Await) {
 			return changes
 		}
 	}

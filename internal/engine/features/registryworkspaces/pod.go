@@ -14,6 +14,7 @@ import (
 	"millrace/internal/engine/taskrun/transfer"
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // addContainers adds the init container that pulls the files, and the container that pushes the changes.
@@ -45,14 +46,14 @@ func addContainers(d *pod.Draft) pod.Addition {
 func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags []string) (pull, push corev1.Container) {
 	pull = transfer.Container(d, registry.Repository)
 	if registry.IgnoreOwners {
-		pull.Args = append(pull.Args, "-ignore_owners")
+		pull.Args = append(pull.Args, podflag.TransferIgnoreOwners)
 	}
 	for i, w := range registry.Workspaces {
-		pull.Args = append(pull.Args, "-workspace", pod.EscapeDollars(workspaceFlags[i]))
+		pull.Args = append(pull.Args, podflag.TransferWorkspace, pod.EscapeDollars(workspaceFlags[i]))
 		pull.VolumeMounts = append(pull.VolumeMounts, corev1.VolumeMount{Name: d.Workspaces.VolumeName(w), MountPath: transfer.Dir + "/" + strconv.Itoa(i)})
 	}
 	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceExclude]; patterns != "" {
-		pull.Args = append(pull.Args, "-exclude", pod.EscapeDollars(patterns))
+		pull.Args = append(pull.Args, podflag.TransferExclude, pod.EscapeDollars(patterns))
 	}
 
 	push = transfer.AfterSteps(d, pull)
@@ -61,12 +62,12 @@ func containers(d *pod.Draft, registry crds.RegistryWorkspaces, workspaceFlags [
 		push.Args, push.VolumeMounts = append(push.Args, flags...), append(push.VolumeMounts, pod.SidecarControl())
 	}
 	if patterns := d.Run.Annotations[crds.AnnotationWorkspaceIdentical]; patterns != "" {
-		push.Args = append(push.Args, "-identical", pod.EscapeDollars(patterns))
+		push.Args = append(push.Args, podflag.TransferIdentical, pod.EscapeDollars(patterns))
 	}
-	push.Name, push.Args = layout.PushContainer, append(push.Args, "-author", lostfiles.Author(d.Run), "push")
+	push.Name, push.Args = layout.PushContainer, append(push.Args, podflag.TransferAuthor, lostfiles.Author(d.Run), "push")
 
 	if registry.AllowIncomplete {
-		pull.Args = append(pull.Args, "-allow_conflicts")
+		pull.Args = append(pull.Args, podflag.TransferAllowConflicts)
 	}
 	pull.Name, pull.Args = layout.PullContainer, slices.Concat(pull.Args, fsGroupFlags(d.Template.SecurityContext), []string{"pull"})
 	return pull, push
@@ -82,13 +83,13 @@ func sidecarFlags(sidecars []corev1.Container) (flags []string) {
 		case c.RestartPolicy == nil:
 			regular = append(regular, pod.ControlFile(c))
 		default:
-			flags = append(flags, "-sidecars", pod.ControlFile(c))
+			flags = append(flags, podflag.TransferSidecars, pod.ControlFile(c))
 		}
 	}
 	if len(regular) == 0 {
 		return flags
 	}
-	return append([]string{"-sidecars", strings.Join(regular, ",")}, flags...)
+	return append([]string{podflag.TransferSidecars, strings.Join(regular, ",")}, flags...)
 }
 
 func isWriter(sidecar corev1.Container) bool {
@@ -110,7 +111,7 @@ func stepMountFlags(d *pod.Draft, registry crds.RegistryWorkspaces) (flags []str
 					value += ":" + m.SubPath
 				}
 				if value = pod.EscapeDollars(value); !slices.Contains(flags, value) {
-					flags = append(flags, "-step_mount", value)
+					flags = append(flags, podflag.TransferStepMount, value)
 				}
 			}
 		}
@@ -123,10 +124,10 @@ func fsGroupFlags(context *corev1.PodSecurityContext) (flags []string) {
 		return nil
 	}
 	if context.FSGroup != nil { // if admission sets fsGroup later, the pull container detects the group itself
-		flags = []string{"-fs_group", strconv.FormatInt(*context.FSGroup, 10)}
+		flags = []string{podflag.TransferFSGroup, strconv.FormatInt(*context.FSGroup, 10)}
 	}
 	if policy := context.FSGroupChangePolicy; policy != nil && *policy == corev1.FSGroupChangeOnRootMismatch {
-		flags = append(flags, "-on_root_mismatch")
+		flags = append(flags, podflag.TransferOnRootMismatch)
 	}
 	return flags
 }

@@ -16,6 +16,7 @@ import (
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/origin"
+	"millrace/internal/formats/podflag"
 )
 
 // This file records in crds.StatusWrites whether an attempt has changed the PVCs of its pipeline. The last step's entrypoint finds that out.
@@ -47,7 +48,7 @@ func askForWrites(d *pod.Draft) (a pod.Addition) {
 	a.Steps = make([]pod.StepAddition, len(d.Steps))
 	for _, m := range d.Steps[last].VolumeMounts {
 		if claim := claims[m.Name]; claim != "" && canWrite(d.Steps, m.Name) {
-			a.Steps[last].Flags = append(a.Steps[last].Flags, "-check_writes", pod.EscapeDollars(claim+"="+path.Join("/", m.MountPath)))
+			a.Steps[last].Flags = append(a.Steps[last].Flags, podflag.CheckWrites, pod.EscapeDollars(claim+"="+path.Join("/", m.MountPath)))
 		}
 	}
 	return a

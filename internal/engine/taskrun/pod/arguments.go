@@ -14,6 +14,7 @@ import (
 	"millrace/internal/api/validation"
 	"millrace/internal/engine/variables"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // maxArgumentBytes limits one command-line argument. It is below Linux's 128 KiB limit
@@ -33,13 +34,13 @@ func needsCELEvaluator(spec *crds.TaskSpec) bool {
 // stepPathFlags returns the entrypoint flags for step i's wait file, post file and directories. The
 // entrypoint derives most of these paths from -step.
 func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
-	args := []string{"-step", strconv.Itoa(i), "-steps", b.joinedStepContainerNames()}
+	args := []string{podflag.Step, strconv.Itoa(i), podflag.Steps, b.joinedStepContainerNames()}
 	if i == 0 && b.waitsForReadyAnnotation() {
-		args = append(args, "-wait_file", downwardAPIDir+"/"+readyAnnotationFile, "-wait_file_content")
+		args = append(args, podflag.WaitFile, downwardAPIDir+"/"+readyAnnotationFile, podflag.WaitFileContent)
 	}
 	for _, mount := range inputs.workspaces.Mounts(b.Spec, inputs.steps[i].Workspaces) {
 		if dir := validation.InContainer(mount.MountPath); !isBelowWorkspaceDir(dir) {
-			args = append(args, "-workspace", EscapeDollars(dir))
+			args = append(args, podflag.Workspace, EscapeDollars(dir))
 		}
 	}
 	args = append(args, b.laterResultFlags(inputs.steps[i+1:])...)
@@ -50,27 +51,27 @@ func (b podBuilder) stepPathFlags(inputs resolvedPodInputs, i int) []string {
 func (b podBuilder) entrypointArgs(step mergedStep, i, maxMessageSize int) []string {
 	args := resultNameFlags(b.Spec, step.Step)
 	if b.needsResultsSidecar() {
-		args = append(args, "-results_elsewhere")
+		args = append(args, podflag.ResultsElsewhere)
 	} else if b.Config.CompressMessages {
-		args = append(args, "-compress")
+		args = append(args, podflag.Compress)
 	}
 	if names := passedOnResultNames(b.Spec, step.Step, i); len(names) > 0 && !b.needsResultsSidecar() {
-		args = append(args, "-optional_results", strings.Join(names, ","))
+		args = append(args, podflag.OptionalResults, strings.Join(names, ","))
 	}
 	if step.OnError != "" {
-		args = append(args, "-on_error", string(step.OnError))
+		args = append(args, podflag.OnError, string(step.OnError))
 	}
 	if step.Timeout != nil {
-		args = append(args, "-timeout", step.Timeout.Duration.String())
+		args = append(args, podflag.Timeout, step.Timeout.Duration.String())
 	}
 	if step.StdoutConfig != nil {
-		args = append(args, "-stdout_path", step.StdoutConfig.Path)
+		args = append(args, podflag.StdoutPath, step.StdoutConfig.Path)
 	}
 	if step.StderrConfig != nil {
-		args = append(args, "-stderr_path", step.StderrConfig.Path)
+		args = append(args, podflag.StderrPath, step.StderrConfig.Path)
 	}
 	if maxMessageSize < maxTerminationMessageBytes {
-		args = append(args, "-max_message", strconv.Itoa(maxMessageSize))
+		args = append(args, podflag.MaxMessage, strconv.Itoa(maxMessageSize))
 	}
 	args = append(args, b.CredentialArgs()...)
 	args = append(args, whenFlags(step.When)...)
@@ -81,7 +82,7 @@ func (b podBuilder) entrypointArgs(step mergedStep, i, maxMessageSize int) []str
 	}
 	args = slices.Concat(args, step.markerFlags, step.architectureFlags)
 	command = slices.Concat(command, step.container.Args)
-	args = append(args, "-entrypoint", command[0], "--")
+	args = append(args, podflag.Entrypoint, command[0], "--")
 	return append(args, command[1:]...)
 }
 
@@ -91,10 +92,10 @@ func prependFlags(args []string, flags ...string) []string { return slices.Conca
 func resultNameFlags(spec *crds.TaskSpec, step crds.Step) []string {
 	var args []string
 	if names := taskResultNames(spec); len(names) > 0 {
-		args = append(args, "-results", strings.Join(names, ","))
+		args = append(args, podflag.Results, strings.Join(names, ","))
 	}
 	if names := stepResultNames(step); len(names) > 0 {
-		args = append(args, "-step_results", strings.Join(names, ","))
+		args = append(args, podflag.StepResults, strings.Join(names, ","))
 	}
 	return args
 }
@@ -131,7 +132,7 @@ func scriptFlags(script string, prefixes ...string) []string {
 	var args []string
 	for _, p := range variables.Split(withShebang(script), prefixes) {
 		if p.Ref != "" {
-			args = append(args, "-script_artifact", EscapeDollars(p.Ref))
+			args = append(args, podflag.ScriptArtifact, EscapeDollars(p.Ref))
 			continue
 		}
 		for _, piece := range splitChunks(p.Text, maxArgumentBytes) {
@@ -158,7 +159,7 @@ func whenFlags(when crds.WhenExpressions) (args []string) {
 	var text strings.Builder
 	flush := func() {
 		for _, piece := range splitChunks(text.String(), maxArgumentBytes) {
-			args = append(args, "-when", EscapeDollars(piece))
+			args = append(args, podflag.When, EscapeDollars(piece))
 		}
 		text.Reset()
 	}
@@ -173,7 +174,7 @@ func whenFlags(when crds.WhenExpressions) (args []string) {
 			text.WriteString(match)
 		default:
 			flush()
-			args = append(args, "-when_text", match)
+			args = append(args, podflag.WhenText, match)
 		}
 	}
 	text.WriteString(raw[from:])

@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"strings"
 	"sync"
+
+	"millrace/internal/formats/podflag"
 )
 
 // minCompressedScriptBytes is the size from which a script is compressed. A shorter one would save
@@ -20,14 +22,14 @@ var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }} //no
 // It also compresses a chunk with NUL, the only byte that an argument cannot hold.
 func scriptChunkFlag(chunk string) []string {
 	if strings.ContainsRune(chunk, 0) {
-		return []string{"-script_gzip", gzipBase64(chunk)}
+		return []string{podflag.ScriptGzip, gzipBase64(chunk)}
 	}
 	if len(chunk) >= minCompressedScriptBytes {
 		if compressed := gzipBase64(chunk); len(compressed) < len(chunk) {
-			return []string{"-script_gzip", compressed}
+			return []string{podflag.ScriptGzip, compressed}
 		}
 	}
-	return []string{"-script", EscapeDollars(chunk)}
+	return []string{podflag.Script, EscapeDollars(chunk)}
 }
 
 // gzipBase64 compresses text. The result has no "$" for the kubelet to expand.

@@ -10,8 +10,9 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/validation"
-	"millrace/internal/base/mounted"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/objectstate"
+	"millrace/internal/formats/podflag"
 )
 
 // A Credential describes a Secret that steps mount. It holds no secret data, so it is safe to log.
@@ -24,7 +25,7 @@ type Credential struct {
 
 // NewCredential describes a Secret without its data. ok is false if the pod can ignore the Secret.
 func NewCredential(name string, secret *corev1.Secret, requireKnownHosts bool) (c Credential, ok bool) {
-	c = Credential{name, mounted.LoginFlags(secret), lacksKnownHosts(secret)}
+	c = Credential{name, objectstate.LoginFlags(secret), lacksKnownHosts(secret)}
 	return c, len(c.Flags) > 0 || c.NoKnownHosts && requireKnownHosts
 }
 
@@ -89,7 +90,7 @@ func (b podBuilder) lastingDirFlags(inputs resolvedPodInputs, step crds.Step) (a
 	for _, m := range mounts {
 		temporary := slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Name == m.Name && (v.EmptyDir != nil || v.Ephemeral != nil) })
 		if !temporary && !m.ReadOnly && !IsAlwaysReadOnly(m.Name, volumes) {
-			args = append(args, "-lasting_dir", EscapeDollars(validation.InContainer(m.MountPath)))
+			args = append(args, podflag.LastingDir, EscapeDollars(validation.InContainer(m.MountPath)))
 		}
 	}
 	return args

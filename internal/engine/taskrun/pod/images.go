@@ -15,6 +15,7 @@ import (
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // An ImageLookup is the result of looking up one image.
@@ -45,11 +46,11 @@ func architectureFlags(i imageconfig.Image, hasArgs bool) (flags []string) {
 			command = []string{""} // fail the step on that architecture, instead of running another architecture's command
 		}
 		for _, word := range command {
-			flags = append(flags, "-arch_word", architecture+"="+word)
+			flags = append(flags, podflag.ArchWord, architecture+"="+word)
 		}
 	}
 	if flags != nil {
-		flags = append(flags, "-default_words", strconv.Itoa(len(defaultCommand(i, hasArgs))))
+		flags = append(flags, podflag.DefaultWords, strconv.Itoa(len(defaultCommand(i, hasArgs))))
 	}
 	return flags
 }

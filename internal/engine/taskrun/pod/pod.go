@@ -22,6 +22,7 @@ import (
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/engine/variables"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // Config holds the fields of taskrun.Config that affect pods, with the defaults applied.
@@ -210,7 +211,7 @@ func (b podBuilder) assemblePod(inputs resolvedPodInputs, d *Draft, additions []
 		c := &pod.Spec.Containers[i]
 		c.Args = slices.Concat(b.stepPathFlags(inputs, i), overflowFlags(containers, helpers), b.entrypointArgs(step, i, terminationMessageLimit(containers)))
 		if len(added.Trailing) > 0 {
-			c.Args = prependFlags(c.Args, layout.LockFlag)
+			c.Args = prependFlags(c.Args, podflag.Lock)
 		}
 	}
 	b.addToSteps(&pod.Spec, additions)
@@ -388,9 +389,9 @@ func (b podBuilder) breakpoints() (a Addition) {
 		return a
 	}
 	for i, step := range b.Spec.Steps {
-		volume, flags := EmptyDir(debugVolumePrefix+strconv.Itoa(i)), []string{"-debug_dir", debugDir}
+		volume, flags := EmptyDir(debugVolumePrefix+strconv.Itoa(i)), []string{podflag.DebugDir, debugDir}
 		if before := debug.Breakpoints.BeforeSteps; slices.Contains(before, layout.StepName(step, i)) || slices.Contains(before, step.Name) {
-			flags = prependFlags(flags, "-debug_before_step")
+			flags = prependFlags(flags, podflag.DebugBeforeStep)
 		}
 		mount := corev1.VolumeMount{Name: volume.Name, MountPath: debugDir}
 		a.Steps = append(a.Steps, StepAddition{Flags: flags, Volumes: []corev1.Volume{volume}, Mounts: []corev1.VolumeMount{mount}})

@@ -13,6 +13,7 @@ import (
 	"millrace/internal/api/reference"
 	"millrace/internal/engine/variables"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // markReferences rewrites each reference to an earlier step's output as $(MARKER=step-a/result), where MARKER comes from newMarker.
@@ -43,7 +44,7 @@ func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 	var marker string
 	if slices.ContainsFunc(texts, func(text *string) bool { return variables.RefersLater(*text) }) {
 		marker = b.newMarker(texts)
-		step.markerFlags = []string{"-marker", marker}
+		step.markerFlags = []string{podflag.Marker, marker}
 	}
 	for i, text := range texts {
 		*text = withMarker(*text, marker, earlierSteps, i < beforeWhen)
@@ -59,7 +60,7 @@ func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 		mayRefer := marker != "" && strings.Contains(variable.Value, marker) || len(listed) > 0 && strings.Contains(variable.Value, "$(")
 		if mayRefer && !listed[variable.Name] {
 			listed[variable.Name] = true
-			flags = append(flags, "-env", EscapeDollars(variable.Name))
+			flags = append(flags, podflag.Env, EscapeDollars(variable.Name))
 		}
 	}
 	return flags

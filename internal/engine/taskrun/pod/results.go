@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // needsResultsSidecar reports whether the pod needs a sidecar that logs results or artifacts.
@@ -33,7 +34,7 @@ func (b podBuilder) laterResultFlags(later []mergedStep) []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{"-later_results", strings.Join(names, ",")}
+	return []string{podflag.LaterResults, strings.Join(names, ",")}
 }
 
 // mentions reports whether a path occurs in the step's script, command or variables, or in the path of one of its output files.
@@ -52,17 +53,17 @@ func (s mergedStep) mentions(path string) bool {
 
 func (b podBuilder) resultsSidecar(template crds.PodTemplate, lastStep corev1.Container) corev1.Container {
 	wait := make([]string, 0, len(b.Spec.Steps))
-	args := []string{"results", "-steps", b.joinedStepContainerNames()}
+	args := []string{"results", podflag.Steps, b.joinedStepContainerNames()}
 	for i, step := range b.Spec.Steps {
 		wait = append(wait, stepRunDir(i)+"/out")
 		for _, name := range stepResultNames(step) {
-			args = append(args, "-step_result", layout.StepContainer(step, i)+"/"+name)
+			args = append(args, podflag.StepResult, layout.StepContainer(step, i)+"/"+name)
 		}
 	}
-	args = append(args, "-wait_file", strings.Join(wait, ","),
-		"-results", strings.Join(taskResultNames(b.Spec), ","), layout.MaxSizeFlag, strconv.Itoa(b.Config.MaxResultSize))
+	args = append(args, podflag.WaitFile, strings.Join(wait, ","),
+		podflag.Results, strings.Join(taskResultNames(b.Spec), ","), podflag.MaxSize, strconv.Itoa(b.Config.MaxResultSize))
 	if b.Config.Artifacts {
-		args = append(args, "-artifacts")
+		args = append(args, podflag.Artifacts)
 	}
 	return corev1.Container{
 		Name:            layout.ResultsSidecarName,
@@ -102,7 +103,7 @@ func (b podBuilder) writesArtifacts() bool {
 
 func (b podBuilder) artifacts() (a Addition) {
 	if b.Config.Artifacts {
-		a.Steps = slices.Repeat([]StepAddition{{Flags: []string{"-artifacts"}}}, len(b.Spec.Steps))
+		a.Steps = slices.Repeat([]StepAddition{{Flags: []string{podflag.Artifacts}}}, len(b.Spec.Steps))
 	}
 	return a
 }

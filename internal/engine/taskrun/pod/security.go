@@ -8,6 +8,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // NonRootUser is the UID that the entrypoint image runs as.
@@ -31,7 +32,7 @@ func (b podBuilder) checkSecuritySettings() *failure.Error {
 // -hermetic flag fails instead of running the step.
 func (b podBuilder) hermeticMode() (a Addition) {
 	if b.Run.Annotations[layout.AnnotationExecutionMode] == "hermetic" {
-		a.Steps = slices.Repeat([]StepAddition{{Flags: []string{"-hermetic"}, Env: []corev1.EnvVar{{Name: "TEKTON_HERMETIC", Value: "1"}}}}, len(b.Spec.Steps))
+		a.Steps = slices.Repeat([]StepAddition{{Flags: []string{podflag.Hermetic}, Env: []corev1.EnvVar{{Name: "TEKTON_HERMETIC", Value: "1"}}}}, len(b.Spec.Steps))
 	}
 	return a
 }

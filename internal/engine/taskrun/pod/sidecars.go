@@ -14,6 +14,7 @@ import (
 	"millrace/internal/base/imageconfig"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // sidecarContainers returns the sidecar containers. Regular ones start together and are never restarted.
@@ -99,15 +100,15 @@ const minSidecarLifetime = "5s"
 // wrapSidecarScript makes the entrypoint write the sidecar's script to a file and run it.
 func (b podBuilder) wrapSidecarScript(c *corev1.Container, s crds.Sidecar, i int) {
 	file := crds.PathScripts + "/sidecar-script-" + strconv.Itoa(i)
-	mode := []string{"-exec"}
+	mode := []string{podflag.Exec}
 	switch {
 	case b.Config.NativeSidecars && !alwaysRestarts(s):
-		mode = []string{"-stay"}
+		mode = []string{podflag.Stay}
 	case !b.Config.NativeSidecars && alwaysRestarts(s):
-		mode = []string{"-min_lifetime", minSidecarLifetime}
+		mode = []string{podflag.MinLifetime, minSidecarLifetime}
 	}
-	args := slices.Concat(mode, []string{"-termination_path", ""}, scriptFlags(s.Script))
-	args = append(args, "-script_file", file, "-entrypoint", file, "--")
+	args := slices.Concat(mode, []string{podflag.TerminationPath, ""}, scriptFlags(s.Script))
+	args = append(args, podflag.ScriptFile, file, podflag.Entrypoint, file, "--")
 	c.Command, c.Args = []string{layout.Entrypoint}, slices.Concat(args, s.Args)
 	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{
 		{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true},
@@ -147,15 +148,15 @@ func (b podBuilder) superviseSidecar(c *corev1.Container) {
 		return
 	}
 	last := b.RunVolumeMounts()[len(b.Spec.Steps)-1]
-	supervise(c, []string{"-stop_file", last.MountPath + "/out"}, signal, last, command)
+	supervise(c, []string{podflag.StopFile, last.MountPath + "/out"}, signal, last, command)
 	c.Image = cmp.Or(lookup.Image.Pinned, c.Image)
 }
 
 // supervise makes the entrypoint run a sidecar's command. The files that flags name are in mount.
 func supervise(c *corev1.Container, flags []string, signal int, mount corev1.VolumeMount, command []string) {
-	flags = append(flags, "-stop_signal", strconv.Itoa(signal))
+	flags = append(flags, podflag.StopSignal, strconv.Itoa(signal))
 	if c.TerminationMessagePath != "" {
-		flags = append(flags, "-termination_path", EscapeDollars(c.TerminationMessagePath))
+		flags = append(flags, podflag.TerminationPath, EscapeDollars(c.TerminationMessagePath))
 	}
 	c.Command, c.Args = []string{layout.Entrypoint, layout.SuperviseCommand}, slices.Concat(flags, []string{"--"}, command)
 	c.VolumeMounts = appendMissingMounts(c.VolumeMounts, []corev1.VolumeMount{{Name: layout.BinVolume, MountPath: crds.PathBin, ReadOnly: true}, mount})

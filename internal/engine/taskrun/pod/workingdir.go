@@ -11,6 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // absoluteWorkingDir resolves a relative workingDir against /workspace.
@@ -83,7 +84,7 @@ func overflowFlags(containers, initializers int) []string {
 	if terminationMessageLimit(containers) >= without {
 		return nil
 	}
-	return []string{"-overflow_up_to", strconv.Itoa(without)}
+	return []string{podflag.OverflowUpTo, strconv.Itoa(without)}
 }
 
 func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {

@@ -13,6 +13,7 @@ import (
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 // SidecarControl returns a mount of each sidecar that can write to a registry workspace, and of the container that pushes the workspace.
@@ -67,13 +68,13 @@ func (b podBuilder) superviseWriter(c *corev1.Container, name string) error {
 	case !known:
 		return rejectWriter(name, "its stop signal "+signalName+" is not supported", "use an image with another STOPSIGNAL")
 	}
-	flags := append([]string{"-control", ControlFile(*c)}, preStopFlags(hook)...)
+	flags := append([]string{podflag.Control, ControlFile(*c)}, preStopFlags(hook)...)
 	if lifecycle.PreStop != nil { // the kubelet must not run it a second time
 		lifecycle.PreStop = nil
 		c.Lifecycle = &lifecycle
 	}
 	if c.RestartPolicy != nil {
-		flags = append(flags, "-stay")
+		flags = append(flags, podflag.Stay)
 	}
 	supervise(c, flags, signal, SidecarControl(), command)
 	return nil
@@ -81,10 +82,10 @@ func (b podBuilder) superviseWriter(c *corev1.Container, name string) error {
 
 func preStopFlags(hook *corev1.LifecycleHandler) (flags []string) {
 	if hook.Sleep != nil {
-		return []string{"-pre_stop_sleep", fmt.Sprint(hook.Sleep.Seconds, "s")}
+		return []string{podflag.PreStopSleep, fmt.Sprint(hook.Sleep.Seconds, "s")}
 	}
 	for _, word := range cmp.Or(hook.Exec, &corev1.ExecAction{}).Command {
-		flags = append(flags, "-pre_stop", EscapeDollars(word)) // the kubelet expands no variable in a hook
+		flags = append(flags, podflag.PreStop, EscapeDollars(word)) // the kubelet expands no variable in a hook
 	}
 	return flags
 }

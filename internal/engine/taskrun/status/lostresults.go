@@ -13,6 +13,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 )
 
 const largeResultAdvice = "write large data to a workspace, or set the feature flag results-from to sidecar-logs"
@@ -120,7 +121,7 @@ func HasResultsSidecar(pod *corev1.Pod) bool { return HasContainer(pod, layout.R
 // resultsSidecarMaxSize returns the sidecar's -max_size argument, for use in an error message.
 func resultsSidecarMaxSize(pod *corev1.Pod) string {
 	for _, container := range pod.Spec.Containers {
-		if i := slices.Index(container.Args, layout.MaxSizeFlag); container.Name == layout.ResultsSidecarName && i >= 0 && i+1 < len(container.Args) {
+		if i := slices.Index(container.Args, podflag.MaxSize); container.Name == layout.ResultsSidecarName && i >= 0 && i+1 < len(container.Args) {
 			return container.Args[i+1]
 		}
 	}

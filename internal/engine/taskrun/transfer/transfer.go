@@ -13,6 +13,7 @@ import (
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/layout"
+	"millrace/internal/formats/podflag"
 	"millrace/internal/network/plainhttp"
 )
 
@@ -26,15 +27,15 @@ const StateVolume = layout.VolumePrefix + "transfer"
 func Container(d *pod.Draft, repository string) corev1.Container {
 	c := corev1.Container{
 		Image: d.Config.EntrypointImage, ImagePullPolicy: d.Config.EntrypointPullPolicy, WorkingDir: "/", Command: []string{"/transfer"},
-		Args:            []string{"-repository", pod.EscapeDollars(crds.ExpandRepository(repository, d.Run.Namespace))},
+		Args:            []string{podflag.TransferRepository, pod.EscapeDollars(crds.ExpandRepository(repository, d.Run.Namespace))},
 		VolumeMounts:    append([]corev1.VolumeMount{{Name: StateVolume, MountPath: Dir + "/state"}}, d.SecretMounts()...),
 		SecurityContext: securityContext(d),
 	}
 	if hosts := d.Config.WorkspacePlainHTTP; hosts != "" && hosts != plainhttp.None {
-		c.Args = append(c.Args, "-plain_http", pod.EscapeDollars(hosts))
+		c.Args = append(c.Args, podflag.TransferPlainHTTP, pod.EscapeDollars(hosts))
 	}
 	if certificates := d.Config.RegistryCertificates; certificates != "" { // a pod cannot mount a ConfigMap from the controller's namespace
-		c.Args = append(c.Args, "-ca_certificates", certificates)
+		c.Args = append(c.Args, podflag.TransferCACertificates, certificates)
 	}
 	c.Args = append(c.Args, d.CredentialArgs()...)
 	for _, variable := range d.TemplateEnv() {
@@ -49,7 +50,7 @@ func Container(d *pod.Draft, repository string) corev1.Container {
 func AfterSteps(d *pod.Draft, c corev1.Container) corev1.Container {
 	c = *c.DeepCopy()
 	for _, step := range d.RunVolumeMounts() {
-		c.Args = append(c.Args, "-wait_file", step.MountPath+"/out")
+		c.Args = append(c.Args, podflag.WaitFile, step.MountPath+"/out")
 		c.VolumeMounts = append(c.VolumeMounts, step)
 	}
 	return c
