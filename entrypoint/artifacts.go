@@ -32,15 +32,6 @@ func (s *stepRunner) artifactFiles() []resultFile {
 	return []resultFile{{stepFile, stepFile, 2, stepArtifactsEntry}, {taskFile, taskFile, 1, taskArtifactsEntry}}
 }
 
-// scriptText returns the script with the artifacts of earlier steps filled in.
-func (s *stepRunner) scriptText() string {
-	var text strings.Builder
-	for _, p := range s.script {
-		text.WriteString(p.Text + s.artifactText(p.Artifact))
-	}
-	return text.String()
-}
-
 // artifactText returns the JSON values for steps.STEP.outputs.NAME or steps.STEP.inputs.NAME.
 // As in Tekton, a missing artifact is logged and its reference stays as text.
 func (s *stepRunner) artifactText(ref string) string {

@@ -123,3 +123,15 @@ func (s *stepRunner) createStepSymlinks() error {
 func (s *stepRunner) runDirPath(name string) string {
 	return filepath.Join(filepath.Dir(s.postFile), name)
 }
+
+// writePostFile writes the file that the next step waits for. A ".err" suffix makes that step skip its command.
+func (s *stepRunner) writePostFile(runNext bool) error {
+	switch {
+	case s.postFile == "":
+		return nil
+	case runNext:
+		return overwriteFile(s.postFile, "")
+	default:
+		return overwriteFile(s.postFile+".err", "")
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 )
 
 // maxScriptBytes limits how far -script_gzip can expand a script. The controller never reaches it,
@@ -39,4 +40,13 @@ func (s *stepRunner) appendCompressedScript(encoded string) error {
 	}
 	s.script = append(s.script, templateSegment{Text: string(text)})
 	return nil
+}
+
+// scriptText returns the script with the artifacts of earlier steps filled in.
+func (s *stepRunner) scriptText() string {
+	var text strings.Builder
+	for _, p := range s.script {
+		text.WriteString(p.Text + s.artifactText(p.Artifact))
+	}
+	return text.String()
 }

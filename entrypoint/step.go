@@ -17,6 +17,74 @@ const (
 	reasonPostFileFailed  = "NextStepNotTold"
 )
 
+// A stepRunner runs one Tekton step, as configured by the entrypoint's flags.
+type stepRunner struct {
+	podLayout
+	index    int    // the step's position in stepContainers
+	linksDir string // writable mount of this container's /tekton/steps
+
+	waitFiles      []string // files that must all exist before the command starts
+	waitForContent bool     // also wait until waitFiles are not empty
+	holdLock       bool     // hold a lock on the file "started", so that other containers can tell whether this step is alive
+	postFile       string   // written when the step finishes; with ".err" appended, later steps are skipped
+
+	terminationPath       string
+	metadataDir           string // holds this step's exitCode and results/
+	resultsDir            string
+	resultNames           []string          // names of files in resultsDir
+	stepResultNames       []string          // names of files in metadataDir/results
+	optionalResultNames   []string          // step results that the termination message may leave out
+	laterResultNames      []string          // task results whose files a later step names
+	workspaceDirs         []string          // directories that a result may link into
+	inheritedResultValues map[string]string // task results that earlier steps reported
+	postponedResults      []sizedResult     // task results that earlier steps had no room for
+	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
+
+	continueOnError    bool          // the next step runs after the command fails
+	continueInDebug    bool          // like continueOnError, for a step with breakpoints
+	ignoreExitCode     bool          // exit with 0 even if the command fails
+	timeout            time.Duration // 0 disables the timeout
+	compressionEnabled bool          // compress an oversized termination message
+	// maxOverflowBytes is the size limit of a termination message that does not fit in maxMessageBytes. Such a message is compressed.
+	// If it still does not fit, it is printed to the log instead.
+	maxOverflowBytes  int
+	resultsInSidecar  bool   // the results sidecar logs the results, so the termination message omits them
+	maxMessageBytes   int    // termination message limit, in bytes
+	stdoutPath        string // receives a copy of stdout
+	stderrPath        string
+	outputGracePeriod time.Duration // how long to wait for output from background processes
+
+	marker          string           // the MARKER in $(MARKER=REFERENCE), the syntax for a reference to an earlier step's output
+	markedEnv       []string         // names of the environment variables that may contain references to earlier steps' output
+	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
+
+	artifactsEnabled bool
+	hermetic         bool
+	debugDir         string // directory for debug scripts; empty disables breakpoints
+	pauseBeforeStep  bool
+	pauseDir         string // if set, a failed step pauses for millrace run --debug
+
+	checkedDirs []string // NAME=DIRECTORY, for checkWrites
+
+	repositoryDir string   // the repositories that millrace run has uploaded; see package redirect
+	cgroupRoot    string   // where the cgroups are mounted
+	maskArgs      []string // the arguments of the log filter; nil turns masking off
+
+	caches    []string // the build caches that concern a tool, as NAME=DIRECTORY
+	cacheRoot string   // holds the directories that Millrace has chosen for them
+
+	credentials           credentialConfig
+	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
+	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
+	minLifetime           time.Duration // for a native sidecar: keep running for at least this long, unless a signal arrives
+	replaceProcess        bool          // for a regular (not native) sidecar: replace this process with the command
+
+	script     resultTemplate // written to scriptFile just before the command runs
+	scriptFile string
+	workingDir string   // the directory in which the container started
+	command    []string // the executable and its arguments; never empty
+}
+
 // A stepExit describes how a step finished.
 type stepExit struct {
 	startedAt     time.Time // when the command started or, if it never did, when the step finished
@@ -75,21 +143,6 @@ func (s stepRunner) run(signals <-chan os.Signal) int {
 	return status
 }
 
-// waitForTermination blocks until a terminating signal arrives or the optional timeout fires. A native sidecar waits here after its
-// command has finished, because the kubelet would restart the container if it exited.
-func waitForTermination(signals <-chan os.Signal, timeout <-chan time.Time) {
-	for {
-		select {
-		case <-timeout:
-			return
-		case sig := <-signals:
-			if isTerminatingSignal(signalNumber(sig)) {
-				return
-			}
-		}
-	}
-}
-
 func (s *stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
 	switch shouldRun, err := s.substituteResults(); {
 	case err != nil:
@@ -138,11 +191,6 @@ func (s *stepRunner) createStepFiles() error {
 	return writeNewFile(s.scriptFile, s.scriptText(), 0o755)
 }
 
-// allowsNextStep reports whether the command's outcome lets the next step run.
-func (s *stepRunner) allowsNextStep(exit stepExit) bool {
-	return exit.skippedByWhen || exit.commandExited() && (exit.exitCode == 0 || s.continueOnError)
-}
-
 // recordExit writes the termination message, the exit code and, last, the post file that starts the
 // next step. It returns the container's exit code.
 func (s *stepRunner) recordExit(exit stepExit) int {
@@ -172,18 +220,6 @@ func (s *stepRunner) recordExit(exit stepExit) int {
 		return 0
 	default:
 		return exit.exitCode
-	}
-}
-
-// writePostFile writes the file that the next step waits for. A ".err" suffix makes that step skip its command.
-func (s *stepRunner) writePostFile(runNext bool) error {
-	switch {
-	case s.postFile == "":
-		return nil
-	case runNext:
-		return overwriteFile(s.postFile, "")
-	default:
-		return overwriteFile(s.postFile+".err", "")
 	}
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -85,4 +86,19 @@ func exitCode(status syscall.WaitStatus) int {
 		return exitKilled
 	}
 	return status.ExitStatus()
+}
+
+// commandFor adapts an image's command to a CPU architecture. For example, on arm64, the archWords "arm64=/bin/app" and "arm64=-v"
+// replace the first n elements of command with "/bin/app" and "-v". If no entry matches the architecture, command is unchanged.
+func commandFor(architecture string, command, archWords []string, n uint) []string {
+	var own []string
+	for _, entry := range archWords {
+		if word, ok := strings.CutPrefix(entry, architecture+"="); ok {
+			own = append(own, word)
+		}
+	}
+	if own == nil {
+		return command
+	}
+	return append(own, command[min(n, uint(len(command))):]...)
 }
