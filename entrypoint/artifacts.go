@@ -24,21 +24,21 @@ type artifact struct {
 }
 
 // artifactFiles returns the step's and the task's artifact files, which are reported like results.
-func (s *stepRunner) artifactFiles() []resultFile {
-	if !s.artifactsEnabled {
+func (r *resultStore) artifactFiles() []resultFile {
+	if !r.artifactsEnabled {
 		return nil
 	}
-	stepFile, taskFile := filepath.Join(s.metadataDir, artifactsFile), filepath.Join(filepath.Dir(s.resultsDir), artifactsFile)
+	stepFile, taskFile := filepath.Join(r.layout.metadataDir, artifactsFile), filepath.Join(filepath.Dir(r.dir), artifactsFile)
 	return []resultFile{{stepFile, stepFile, 2, stepArtifactsEntry}, {taskFile, taskFile, 1, taskArtifactsEntry}}
 }
 
 // artifactText returns the JSON values for steps.STEP.outputs.NAME or steps.STEP.inputs.NAME.
 // As in Tekton, a missing artifact is logged and its reference stays as text.
-func (s *stepRunner) artifactText(ref string) string {
+func (r *resultStore) artifactText(ref string) string {
 	if ref == "" {
 		return ""
 	}
-	values, err := s.artifactValues(ref)
+	values, err := r.artifactValues(ref)
 	if err != nil {
 		logf("cannot substitute the artifact reference $(%s): %v", ref, err)
 		return "$(" + ref + ")"
@@ -46,16 +46,16 @@ func (s *stepRunner) artifactText(ref string) string {
 	return string(values)
 }
 
-func (s *stepRunner) artifactValues(ref string) ([]byte, error) {
+func (r *resultStore) artifactValues(ref string) ([]byte, error) {
 	stepName, rest, _ := strings.Cut(strings.TrimPrefix(ref, "steps."), ".")
 	direction, name, _ := strings.Cut(rest, ".")
 	const maxContainerName = 63
 	container := "step-" + stepName
-	i := slices.Index(s.stepContainers, strings.TrimRight(container[:min(len(container), maxContainerName)], "-"))
+	i := slices.Index(r.layout.stepContainers, strings.TrimRight(container[:min(len(container), maxContainerName)], "-"))
 	if i < 0 {
 		return nil, errors.New("the task has no such step")
 	}
-	raw, _, err := s.readResultFile(filepath.Join(s.stepPath(i, statusDir), artifactsFile), 2)
+	raw, _, err := r.readFile(filepath.Join(r.layout.stepPath(i, statusDir), artifactsFile), 2)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ func runAwait(args []string) int {
 	s, _ := parseStepFlags(predicted) // only the paths are needed, and they are parsed first
 	final, err := awaitLateValues(file, step, predicted, signals)
 	if err == nil { // the kubelet starts containers in order, which decides whose credential files a shared HOME gets
-		err = s.awaitPreviousStart(signals)
+		err = s.layout.awaitPreviousStart(signals)
 	}
 	if err == nil && dir != "" {
 		if err := cmp.Or(makeSharedDir(dir), os.Chdir(dir)); err != nil {
@@ -48,13 +48,13 @@ func runAwait(args []string) int {
 		return runStep(final, signals)
 	}
 	logf("not starting the step: %v", err)
-	_ = s.markContainerStarted() // the error is ignored, because the step fails anyway
+	_ = s.layout.markContainerStarted() // the error is ignored, because the step fails anyway
 	return s.recordExit(exitForWaitError(err))
 }
 
 func awaitContent(file string, signals <-chan os.Signal) error {
-	published := stepRunner{waitFiles: []string{file}, waitForContent: true}
-	return waitForFiles(published.waitFiles, published.waitFilesReady, signals)
+	published := fileWait{files: []string{file}, needContent: true}
+	return published.wait(signals)
 }
 
 // awaitLateValues waits for the late values, sets the step's environment and returns its arguments.

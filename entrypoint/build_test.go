@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -40,11 +41,12 @@ func TestEntrypointImportsNoThirdPartyOrNetworkPackages(t *testing.T) {
 	list := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}foreign {{end}}{{.ImportPath}}", ".")
 	out, err := list.Output()
 	must(t, err)
+	// What these import is listed too.
+	allowed := []string{"base/collect", "formats/buildtools", "formats/logcipher", "formats/podflag", "formats/redirect"}
 	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSpace(line)
 		switch {
-		case line == "foreign millrace/entrypoint", line == "foreign millrace/internal/formats/redirect", line == "foreign millrace/internal/formats/podflag",
-			line == "foreign millrace/internal/formats/buildtools", line == "foreign millrace/internal/formats/logcipher": // what they import is listed too
+		case line == "foreign millrace/entrypoint", slices.Contains(allowed, strings.TrimPrefix(line, "foreign millrace/internal/")):
 		case strings.HasPrefix(line, "foreign "), line == "net", line == "os/exec", line == "crypto/tls":
 			t.Errorf("imports %s", line)
 		}

@@ -110,7 +110,7 @@ func TestResultsSidecarRejectsPathTraversalInResultNames(t *testing.T) {
 
 // Room is counted after compression. Without the report of its files, no later task would keep its log or save a cache.
 func TestCompressedMessageKeepsTheReportsOfItsStep(t *testing.T) {
-	s := stepRunner{maxMessageBytes: 1365, maxOverflowBytes: maxMessageBytes}
+	s := messageWriter{maxBytes: 1365, maxOverflowBytes: maxMessageBytes}
 	results := []messageEntry{{"large", strings.Repeat("result.", 200), taskResultEntry}}
 	all := s.withOptionalEntry(s.withEntryIfRoom(results, "Files", "none"), "Usage", "1 2 3 0")
 	equal(t, "entries", len(all), 3)

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"unicode"
+
+	"millrace/internal/formats/podflag"
 )
 
 // credentialConfig lists the mounted Secrets of the ServiceAccount. It holds only their names,
@@ -17,6 +19,16 @@ type credentialConfig struct {
 
 	basicGitSecrets, sshGitSecrets, basicDockerSecrets []secretForURL
 	dockerConfigSecrets, legacyDockerCfgSecrets        []string
+}
+
+func (c *credentialConfig) addFlags(f podflag.Set) {
+	f.StringVar(&c.outputDir, podflag.CredsDir, "/tekton/creds", "`directory` to write credential files to, in addition to HOME")
+	f.StringVar(&c.secretsDir, podflag.CredsSecretsDir, "/tekton/creds-secrets", "`directory` where the credential Secrets are mounted")
+	f.Func(podflag.BasicGit, "basic-auth Secret for a Git server, as `secret=url`", secretURLFlag(&c.basicGitSecrets))
+	f.Func(podflag.SSHGit, "SSH key Secret for a Git server, as `secret=host`", secretURLFlag(&c.sshGitSecrets))
+	f.Func(podflag.BasicDocker, "basic-auth Secret for an image registry, as `secret=url`", secretURLFlag(&c.basicDockerSecrets))
+	f.Func(podflag.DockerConfig, "name of a `secret` of type kubernetes.io/dockerconfigjson", secretNameFlag(&c.dockerConfigSecrets))
+	f.Func(podflag.DockerCfg, "name of a `secret` of type kubernetes.io/dockercfg", secretNameFlag(&c.legacyDockerCfgSecrets))
 }
 
 type secretForURL struct{ secret, url string }
@@ -40,7 +52,7 @@ func secretNameFlag(dst *[]string) func(string) error {
 }
 
 func validateSecretName(name string) error {
-	if name == "" || name == "." || name == ".." || strings.ContainsRune(name, '/') {
+	if !isFileName(name) {
 		return fmt.Errorf("%q is not a valid Secret name", name)
 	}
 	return nil
@@ -48,7 +60,7 @@ func validateSecretName(name string) error {
 
 // writeFiles writes the credential files for git, ssh and container tools to outputDir, in Tekton's format. It returns the files to copy to HOME.
 // An unusable Secret or an unwritable file is logged and skipped, because the step may not need it.
-func (c credentialConfig) writeFiles() (credentialFiles, error) {
+func (c *credentialConfig) writeFiles() (credentialFiles, error) {
 	files := credentialFiles{}
 	c.addGitFiles(files)
 	c.addSSHFiles(files)
@@ -68,7 +80,7 @@ func (c credentialConfig) writeFiles() (credentialFiles, error) {
 
 // addMountedFiles adds the files that the user has mounted at or below name in the credentials
 // directory, so that they are copied to HOME too.
-func (c credentialConfig) addMountedFiles(files credentialFiles, name string) {
+func (c *credentialConfig) addMountedFiles(files credentialFiles, name string) {
 	const maxSize = 1 << 20 // the size limit of a Secret
 	path := filepath.Join(c.outputDir, name)
 	info, err := os.Stat(path)
@@ -99,7 +111,7 @@ type credentialFiles map[string]string
 
 func logSkippedSecret(secret string, err error) { logf("skipping secret %s: %v", secret, err) }
 
-func (c credentialConfig) readSecretKey(secret, key string) (string, error) {
+func (c *credentialConfig) readSecretKey(secret, key string) (string, error) {
 	raw, err := os.ReadFile(filepath.Join(c.secretsDir, secret, key)) // follows the kubelet's symlinks
 	if err != nil {
 		return "", fmt.Errorf("key %s is missing or unreadable; add it to the secret", key)
@@ -109,7 +121,7 @@ func (c credentialConfig) readSecretKey(secret, key string) (string, error) {
 
 // readBasicAuth reads the user and password of a basic-auth Secret. It trims the trailing newline
 // of a single-line value. A multi-line password, such as a JSON key, is not changed.
-func (c credentialConfig) readBasicAuth(secret string) (user, password string, err error) {
+func (c *credentialConfig) readBasicAuth(secret string) (user, password string, err error) {
 	if user, err = c.readSecretKey(secret, "username"); err != nil {
 		return "", "", err
 	}

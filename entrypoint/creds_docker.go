@@ -22,7 +22,7 @@ type dockerLogin struct {
 
 // addDockerConfig merges all registry logins into one file. For the same registry, basic-auth
 // overrides dockerconfigjson, which overrides dockercfg; within a type the last wins.
-func (c credentialConfig) addDockerConfig(files credentialFiles) error {
+func (c *credentialConfig) addDockerConfig(files credentialFiles) error {
 	auths := map[string]dockerLogin{}
 	for _, secret := range c.legacyDockerCfgSecrets {
 		var config dockerConfig
@@ -56,7 +56,7 @@ func (c credentialConfig) addDockerConfig(files credentialFiles) error {
 }
 
 // readSecretJSON decodes one key of a secret, or logs that the secret is skipped.
-func (c credentialConfig) readSecretJSON(secret, key string, into any) bool {
+func (c *credentialConfig) readSecretJSON(secret, key string, into any) bool {
 	raw, err := c.readSecretKey(secret, key)
 	if err == nil && json.Unmarshal([]byte(raw), into) != nil {
 		// Do not log the decoder's error, because it could quote the secret.

@@ -13,7 +13,7 @@ import (
 // addGitFiles adds .gitconfig and .git-credentials for basic authentication. Git uses the first
 // login that matches, so host-wide logins are listed first. Logins for one repository follow, and
 // git selects them through useHttpPath.
-func (c credentialConfig) addGitFiles(files credentialFiles) {
+func (c *credentialConfig) addGitFiles(files credentialFiles) {
 	var config, hosts, repositories strings.Builder
 	seenURLs := map[string]bool{}
 	for _, g := range c.basicGitSecrets {
@@ -78,7 +78,7 @@ type sshTarget struct {
 
 // addSSHFiles adds the private keys, known_hosts and an ssh config. A key for one repository
 // gets a host alias, and git is configured to rewrite that repository's URLs to it.
-func (c credentialConfig) addSSHFiles(files credentialFiles) {
+func (c *credentialConfig) addSSHFiles(files credentialFiles) {
 	var knownHosts []string
 	for _, t := range c.addSSHKeys(files) {
 		alias := t.host
@@ -103,7 +103,7 @@ func sshKeyPath(secret string) string { return ".ssh/id_" + secret }
 
 // addSSHKeys adds the private keys to files. It returns the keys' targets, with whole hosts before
 // single repositories.
-func (c credentialConfig) addSSHKeys(files credentialFiles) []*sshTarget {
+func (c *credentialConfig) addSSHKeys(files credentialFiles) []*sshTarget {
 	var hosts, repositories []*sshTarget
 	byURL := map[string]*sshTarget{}
 	for _, s := range c.sshGitSecrets {

@@ -19,77 +19,77 @@ func sortedNames[V any](files map[string]V) []string {
 	return names
 }
 
-// setUpCredentials writes the credential files and copies them to HOME, creating HOME if necessary.
+// setUp writes the credential files and copies them to HOME, creating HOME if necessary.
 //
 // If the missing HOME is in a volume that outlives the pod, such as a workspace, git's files are not copied, because the password
 // would remain there. The files in .docker and .ssh are copied even then, as in Tekton.
-func (s *stepRunner) setUpCredentials() error {
-	files, err := s.credentials.writeFiles()
+func (c *credentialConfig) setUp(layout *stepLayout) error {
+	files, err := c.writeFiles()
 	home := os.Getenv("HOME")
 	if err != nil || home == "" {
 		return err
 	}
 	names := sortedNames(files)
-	if s.isMissingInLastingVolume(home) && !slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, ".docker/") }) {
+	if layout.isMissingInLastingVolume(home) && !slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, ".docker/") }) {
 		names = slices.DeleteFunc(names, func(name string) bool { return filepath.Dir(name) == "." })
 	}
-	if err := s.recordCopies(home, names); err != nil {
+	if err := layout.recordCopies(home, names); err != nil {
 		return err
 	}
 	for _, name := range names {
 		if err := writeCredential(filepath.Join(home, name), files[name], 0o700); err != nil {
-			logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, s.credentials.outputDir)
+			logf("cannot copy %s to HOME: %v; the credentials are in %s only", name, err, c.outputDir)
 		}
 	}
 	if len(names) == len(files) {
 		return nil
 	}
-	logf("HOME (%s) does not exist, so git reads its credentials from %s", home, s.credentials.outputDir)
-	return s.configureGitWithoutHome(files[".gitconfig"])
+	logf("HOME (%s) does not exist, so git reads its credentials from %s", home, c.outputDir)
+	return c.configureGitWithoutHome(files[".gitconfig"], layout.runDirPath("gitconfig"))
 }
 
 // recordCopies saves the paths of the credential files in HOME, each followed by a NUL, so that the program transfer uploads none of them.
 // Call it before writing the files, because the step may be killed at any time.
-func (s *stepRunner) recordCopies(home string, names []string) error {
-	if s.postFile == "" || len(names) == 0 {
+func (l *stepLayout) recordCopies(home string, names []string) error {
+	if l.postFile == "" || len(names) == 0 {
 		return nil
 	}
 	var paths strings.Builder
 	for _, name := range names {
-		paths.WriteString(filepath.Join(s.realDir(filepath.Join(home, filepath.Dir(name))), filepath.Base(name)) + "\x00")
+		paths.WriteString(filepath.Join(l.realDir(filepath.Join(home, filepath.Dir(name))), filepath.Base(name)) + "\x00")
 	}
-	return overwriteFile(s.runDirPath(credentialCopiesFile), paths.String())
+	return overwriteFile(l.runDirPath(credentialCopiesFile), paths.String())
 }
 
 // realDir returns the absolute path, without symlinks, of a directory whose last elements need not exist.
-func (s *stepRunner) realDir(dir string) string {
+func (l *stepLayout) realDir(dir string) string {
 	if !filepath.IsAbs(dir) {
-		dir = filepath.Join("/", s.workingDir, dir)
+		dir = filepath.Join("/", l.workingDir, dir)
 	}
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 		return resolved
 	} else if dir == "/" {
 		return dir
 	}
-	return filepath.Join(s.realDir(filepath.Dir(dir)), filepath.Base(dir))
+	return filepath.Join(l.realDir(filepath.Dir(dir)), filepath.Base(dir))
 }
 
-func (s *stepRunner) isMissingInLastingVolume(dir string) bool {
+func (l *stepLayout) isMissingInLastingVolume(dir string) bool {
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 		return false
 	}
 	if !filepath.IsAbs(dir) {
-		dir = filepath.Join(s.workingDir, dir)
+		dir = filepath.Join(l.workingDir, dir)
 	}
-	return slices.ContainsFunc(slices.Concat(s.workspaceDirs, s.lastingDirs), func(volume string) bool {
+	return slices.ContainsFunc(l.lastingVolumes(), func(volume string) bool {
 		return strings.HasPrefix(filepath.Clean(dir), volume+"/")
 	})
 }
 
-// configureGitWithoutHome saves a copy of config, the content of .gitconfig, that points git to the step's credentials directory.
+// configureGitWithoutHome saves in file a copy of config, the content of .gitconfig, that points git to the step's credentials directory.
 // Git loads the copy through GIT_CONFIG_PARAMETERS, which works since git 1.7.10. GIT_CONFIG_GLOBAL would need a newer git.
-func (s *stepRunner) configureGitWithoutHome(config string) error {
-	file, logins := s.runDirPath("gitconfig"), filepath.Join(s.credentials.outputDir, ".git-credentials")
+func (c *credentialConfig) configureGitWithoutHome(config, file string) error {
+	logins := filepath.Join(c.outputDir, ".git-credentials")
 	if err := overwriteFile(file, strings.Replace(config, "helper = store\n", "helper = store --file "+logins+"\n", 1)); err != nil {
 		return err
 	}

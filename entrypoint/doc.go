@@ -12,7 +12,7 @@
 //
 // It communicates only through files in the pod's volumes. The flags, files and termination message
 // follow Tekton's formats, but -step replaces the flags for the usual paths. Step N writes its
-// post file, /tekton/run/N/out, when it finishes. Start reading at [stepRunner.run].
+// post file, /tekton/run/N/out, when it finishes. Start reading at [stepRunner], which lists the parts, and [stepRunner.run].
 //
 // # Protocol
 //

@@ -73,7 +73,7 @@ func TestCommandThatCannotStartFailsDespiteOnErrorContinue(t *testing.T) {
 func TestTimeoutKillsProcessGroup(t *testing.T) {
 	p := newPod(t)
 	script := `trap "" TERM; sleep 600 & echo $! > "$0.tmp"; mv "$0.tmp" "$0"; wait`
-	s := stepRunner{command: []string{"/bin/sh", "-c", script, p.path("workspace", "sleeper")}, timeout: time.Nanosecond}
+	s := process{command: []string{"/bin/sh", "-c", script, p.path("workspace", "sleeper")}, timeout: time.Nanosecond}
 	pid, err := s.spawn("/bin/sh", []uintptr{0, 1, 2})
 	p.must(err)
 	p.waitForFile("workspace", "sleeper")

@@ -11,7 +11,7 @@ func TestArchitectureSpecificCommandOverridesTheDefault(t *testing.T) {
 		s, err := parseStepFlags([]string{
 			"-arch_word", architecture + "=/own", "-arch_word", architecture + "=--a=b", "-default_words", "2", "-entrypoint", "/default", "--", "-d", "arg",
 		})
-		if got := strings.Join(s.command, " "); err != nil || got != want {
+		if got := strings.Join(s.process.command, " "); err != nil || got != want {
 			t.Errorf("words for %s: got %q, %v, want %q", architecture, got, err, want)
 		}
 	}

@@ -68,7 +68,7 @@ func FuzzConditions(f *testing.F) {
 			}
 			want = want && slices.Contains(values, input) == (c.Operator == "in")
 		}
-		if holds, err := (&resultSubstituter{step: &stepRunner{whenExpressions: conditions}}).evaluateAllWhen(); err != nil || holds != want {
+		if holds, err := (&resultSubstituter{whenExpressions: conditions, results: &newStepRunner().results}).evaluateAllWhen(); err != nil || holds != want {
 			t.Errorf("%s: %t, %v; want %t", raw, holds, err, want)
 		}
 	})
@@ -80,7 +80,7 @@ func FuzzPart(f *testing.F) {
 		f.Add(raw, key)
 		f.Add(" "+raw, key)
 	}
-	s := stepRunner{runDir: f.TempDir(), stepContainers: []string{"step-a"}}
+	s := stepLayout{runDir: f.TempDir(), stepContainers: []string{"step-a"}}
 	dir, _ := s.stepResultsDir("step-a")
 	must(f, os.MkdirAll(dir, 0o755))
 	f.Fuzz(func(t *testing.T, raw, key string) {
@@ -88,7 +88,7 @@ func FuzzPart(f *testing.F) {
 			return
 		}
 		must(t, os.WriteFile(filepath.Join(dir, "r"), []byte(raw), 0o644))
-		got, err := (&resultSubstituter{step: &s}).resolveRef("step-a/r[" + key + "]")
+		got, err := (&resultSubstituter{results: &resultStore{layout: &s}}).resolveRef("step-a/r[" + key + "]")
 		var array []string
 		var object map[string]string
 		isArray, isObject := json.Unmarshal([]byte(raw), &array) == nil, json.Unmarshal([]byte(raw), &object) == nil

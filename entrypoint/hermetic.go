@@ -11,11 +11,11 @@ import (
 
 // spawn starts the command in its own process group. A hermetic command gets an empty network
 // namespace. That is created inside a user namespace, so no capability is needed.
-func (s *stepRunner) spawn(path string, files []uintptr) (int, error) {
+func (p *process) spawn(path string, files []uintptr) (int, error) {
 	sys := &syscall.SysProcAttr{Setpgid: true}
 	attr := &syscall.ProcAttr{Env: os.Environ(), Files: files, Sys: sys}
-	if !s.isHermetic() {
-		pid, err := syscall.ForkExec(path, s.command, attr)
+	if !p.isHermetic() {
+		pid, err := syscall.ForkExec(path, p.command, attr)
 		if err != nil {
 			return 0, explainExecError(path, err)
 		}
@@ -24,11 +24,11 @@ func (s *stepRunner) spawn(path string, files []uintptr) (int, error) {
 	sys.Cloneflags = syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET | syscall.CLONE_NEWNS
 	sys.UidMappings, sys.GidMappings = identityIDMap("/proc/self/uid_map", os.Geteuid()), identityIDMap("/proc/self/gid_map", os.Getegid())
 	sys.GidMappingsEnableSetgroups = true
-	pid, err := syscall.ForkExec(path, s.command, attr)
+	pid, err := syscall.ForkExec(path, p.command, attr)
 	if errors.Is(err, syscall.EPERM) { // without CAP_SETUID, a process may map only its own IDs
 		sys.UidMappings, sys.GidMappings = singleIDMap(os.Geteuid()), singleIDMap(os.Getegid())
 		sys.GidMappingsEnableSetgroups = false
-		pid, err = syscall.ForkExec(path, s.command, attr)
+		pid, err = syscall.ForkExec(path, p.command, attr)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("%w (in hermetic mode, %s)", explainExecError(path, err), hermeticRequirement())
@@ -72,6 +72,6 @@ func identityIDMap(mapFile string, ownID int) []syscall.SysProcIDMap {
 }
 
 // isHermetic reports whether the command runs without a network. As in Tekton, a step can also ask for that by setting TEKTON_HERMETIC=1.
-func (s *stepRunner) isHermetic() bool {
-	return s.hermetic || !s.keepAliveAfterSuccess && os.Getenv("TEKTON_HERMETIC") == "1"
+func (p *process) isHermetic() bool {
+	return p.hermetic || !p.lifetime.keepAliveAfterSuccess && os.Getenv("TEKTON_HERMETIC") == "1"
 }

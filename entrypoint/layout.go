@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
@@ -61,31 +60,51 @@ func (l podLayout) startedFiles() []string {
 	return files
 }
 
-// applyDefaultPaths fills in the paths that follow from a step's index. The controller omits them,
-// because every write of a pod stores all of its arguments again.
-func (s *stepRunner) applyDefaultPaths(index int) {
-	if index > 0 && len(s.waitFiles) == 0 {
-		s.waitFiles = []string{s.stepPath(index-1, postFileName)}
-	}
-	s.index = index
-	s.postFile = s.stepPath(index, postFileName)
-	s.metadataDir = s.stepPath(index, statusDir)
-	s.workspaceDirs = slices.Insert(s.workspaceDirs, 0, workspaceDir)
-	if len(s.script) > 0 {
-		s.scriptFile = cmp.Or(s.scriptFile, writableScriptDir+"/script-"+strconv.Itoa(index))
-	}
+// A stepLayout locates one step's files in its pod, and writes those that other containers wait for.
+type stepLayout struct {
+	podLayout
+	index       int    // the step's position in stepContainers
+	postFile    string // written when the step finishes; with ".err" appended, later steps are skipped. It is empty for a sidecar.
+	metadataDir string // holds this step's exitCode and results/
+	linksDir    string // writable mount of this container's /tekton/steps
+	holdLock    bool   // hold a lock on the file "started", so that other containers can tell whether this step is alive
+
+	workingDir    string   // the directory in which the container started
+	workspaceDirs []string // directories that a result may link into
+	lastingDirs   []string // mount paths of the volumes that outlive the pod, other than workspaces
 }
 
+func (l *stepLayout) addFlags(f podflag.Set) {
+	l.podLayout.addFlags(f)
+	f.StringVar(&l.linksDir, podflag.LinksDir, writableLinksDir, "`directory` to fill with links to the status of all -steps; if it is empty, no links are created")
+	f.BoolVar(&l.holdLock, podflag.Lock, false, "lock the step's started file, so that other containers can see that it was killed")
+	f.Func(podflag.Workspace, "`directory` that a symlinked result file may point into; may be repeated", repeatedFlag(&l.workspaceDirs))
+	f.Func(podflag.LastingDir, "`directory` that outlives the pod, in which no HOME is created for git; may be repeated", repeatedFlag(&l.lastingDirs))
+}
+
+// setIndex fills in the paths of the step with this index.
+func (l *stepLayout) setIndex(index int) {
+	l.index = index
+	l.postFile = l.stepPath(index, postFileName)
+	l.metadataDir = l.stepPath(index, statusDir)
+	l.workspaceDirs = slices.Insert(l.workspaceDirs, 0, workspaceDir)
+}
+
+func (l *stepLayout) hasNextStep() bool { return l.index < len(l.stepContainers)-1 }
+
+// lastingVolumes returns the mount paths of all volumes whose files may outlive the pod.
+func (l *stepLayout) lastingVolumes() []string { return slices.Concat(l.workspaceDirs, l.lastingDirs) }
+
 // markContainerStarted creates the paths that other steps expect, then marks this container as started.
-func (s *stepRunner) markContainerStarted() error {
-	if len(s.stepContainers) == 0 {
+func (l *stepLayout) markContainerStarted() error {
+	if len(l.stepContainers) == 0 {
 		return nil
 	}
-	err := errors.Join(s.createOutputDirs(), s.createStepSymlinks())
+	err := errors.Join(l.createOutputDirs(), l.createStepSymlinks())
 	// Write the started file even after an error, or the earlier steps would wait for it forever.
-	err = errors.Join(err, overwriteFile(s.runDirPath(startedFile), ""))
-	if err == nil && s.holdLock {
-		return lockUntilExit(s.runDirPath(startedFile))
+	err = errors.Join(err, overwriteFile(l.runDirPath(startedFile), ""))
+	if err == nil && l.holdLock {
+		return lockUntilExit(l.runDirPath(startedFile))
 	}
 	return err
 }
@@ -100,19 +119,19 @@ func lockUntilExit(file string) error {
 }
 
 // createOutputDirs creates the directories for the step's results and artifacts.
-func (s *stepRunner) createOutputDirs() error {
-	return errors.Join(makeDir(filepath.Join(s.metadataDir, "results")), makeDir(filepath.Join(s.metadataDir, filepath.Dir(artifactsFile))))
+func (l *stepLayout) createOutputDirs() error {
+	return errors.Join(makeDir(filepath.Join(l.metadataDir, "results")), makeDir(filepath.Join(l.metadataDir, filepath.Dir(artifactsFile))))
 }
 
 // createStepSymlinks fills this container's private /tekton/steps with a link to each
 // step's status directory, by name and by index.
-func (s *stepRunner) createStepSymlinks() error {
-	if s.linksDir == "" {
+func (l *stepLayout) createStepSymlinks() error {
+	if l.linksDir == "" {
 		return nil
 	}
-	for i, container := range s.stepContainers {
+	for i, container := range l.stepContainers {
 		for _, name := range []string{container, strconv.Itoa(i)} {
-			if err := os.Symlink(s.stepPath(i, statusDir), filepath.Join(s.linksDir, name)); err != nil {
+			if err := os.Symlink(l.stepPath(i, statusDir), filepath.Join(l.linksDir, name)); err != nil {
 				return err
 			}
 		}
@@ -120,18 +139,18 @@ func (s *stepRunner) createStepSymlinks() error {
 	return nil
 }
 
-func (s *stepRunner) runDirPath(name string) string {
-	return filepath.Join(filepath.Dir(s.postFile), name)
+func (l *stepLayout) runDirPath(name string) string {
+	return filepath.Join(filepath.Dir(l.postFile), name)
 }
 
 // writePostFile writes the file that the next step waits for. A ".err" suffix makes that step skip its command.
-func (s *stepRunner) writePostFile(runNext bool) error {
+func (l *stepLayout) writePostFile(runNext bool) error {
 	switch {
-	case s.postFile == "":
+	case l.postFile == "":
 		return nil
 	case runNext:
-		return overwriteFile(s.postFile, "")
+		return overwriteFile(l.postFile, "")
 	default:
-		return overwriteFile(s.postFile+".err", "")
+		return overwriteFile(l.postFile+".err", "")
 	}
 }

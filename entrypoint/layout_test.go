@@ -137,7 +137,8 @@ func TestDefaultFilePathsAreDerivedFromTheStepIndex(t *testing.T) {
 	} {
 		s, err := parseStepFlags(strings.Fields(flags + " -entrypoint x"))
 		equal(t, flags+": rejected", err != nil, strings.Contains(flags, "no_such"))
-		paths := []string{strings.Join(s.waitFiles, ","), s.postFile, s.metadataDir, s.linksDir, strings.Join(s.workspaceDirs, ","), s.scriptFile}
+		l := s.layout
+		paths := []string{strings.Join(s.start.files, ","), l.postFile, l.metadataDir, l.linksDir, strings.Join(l.workspaceDirs, ","), s.script.file}
 		equal(t, flags, strings.Join(paths, "|"), want)
 	}
 }

@@ -40,7 +40,7 @@ func runStep(args []string, signals <-chan os.Signal) int {
 	if err != nil {
 		logf("%v", err)
 		// Record the failure, or the later steps would wait until the run times out.
-		_ = s.markContainerStarted() // the error is ignored, because the step fails anyway
+		_ = s.layout.markContainerStarted() // the error is ignored, because the step fails anyway
 		return s.recordExit(exitWithoutCommand(exitUsage, ""))
 	}
 	return s.run(signals)

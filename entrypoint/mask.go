@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/podflag"
 )
 
 // isSecretCopy reports whether a variable's name starts with MILLRACE_SECRET_N_. Only the log filter may get those variables.
@@ -100,7 +102,7 @@ func takeFilterEnv(args []string) []string {
 func (f *logFilter) supervise(started chan<- struct{}) {
 	line, problem := f.runFilter(started)
 	hasBackup := problem == killed // without it, another filter would lack the secrets of the earlier steps
-	for tries := 0; hasBackup && problem != "" && problem != failed && tries < maxTries; tries++ {
+	for tries := 0; hasBackup && restartMayHelp(problem) && tries < maxTries; tries++ {
 		time.Sleep(restartDelay) //nolint:forbidigo // nothing may end this wait, because the log still needs a filter
 		line, problem = f.runFilter(nil)
 		select {
@@ -128,6 +130,8 @@ const (
 	failed      = "has failed" // it has logged the error, which another filter would have too
 	cannotStart = "cannot start: "
 )
+
+func restartMayHelp(problem string) bool { return problem != "" && problem != failed }
 
 // runFilter runs one filter until it exits, and returns its last line.
 func (f *logFilter) runFilter(ready chan<- struct{}) (line, problem string) {
@@ -181,43 +185,65 @@ func (f *logFilter) stop(results []messageEntry, started int64) string {
 	return line
 }
 
-// startMasking returns nil if the step has no -mask flag.
-func (s *stepRunner) startMasking(signals <-chan os.Signal) (*logFilter, error) {
-	if s.maskArgs == nil {
-		return nil, nil //nolint:nilnil // stopMasking accepts nil
-	}
-	// Each filter takes the earlier steps' secrets from the one before it.
-	if err := s.awaitPreviousStart(signals); err != nil {
-		return nil, err
-	}
-	f, err := startLogFilter(s.maskArgs)
-	if err == nil && f.holdsOthersSecrets && !s.isHermetic() { // a hermetic command is in another user namespace, so it cannot attach
-		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0) // it cannot fail with these arguments
-	}
-	return f, errors.Join(err, os.Setenv("MILLRACE_MASK", maskProgram()))
+// A masker runs a step's logFilter, and has it check the step's results for secrets.
+type masker struct {
+	args    []string // the arguments of the filter; nil turns masking off
+	layout  *stepLayout
+	results *resultStore
+	filter  *logFilter // nil until start has succeeded
 }
 
-// stopMasking adds to exit what the filter has found in the step's results, and in the files that have changed since started.
-func (s *stepRunner) stopMasking(f *logFilter, started int64, exit stepExit) stepExit {
-	if f == nil {
+func (m *masker) addFlags(f podflag.Set) {
+	f.Func(podflag.Mask, "mask secrets in the log, with this `argument` for the program mask; may be repeated", repeatedFlag(&m.args))
+}
+
+// start sends all further output through the filter. It does nothing if the step has no -mask flag.
+func (m *masker) start(hermetic bool, signals <-chan os.Signal) error {
+	if m.args == nil {
+		return nil
+	}
+	// Each filter takes the earlier steps' secrets from the one before it.
+	err := m.layout.awaitPreviousStart(signals)
+	if err != nil {
+		return err
+	}
+	m.filter, err = startLogFilter(m.args)
+	if err == nil && m.filter.holdsOthersSecrets && !hermetic { // a hermetic command is in another user namespace, so it cannot attach
+		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_DUMPABLE, 0, 0) // it cannot fail with these arguments
+	}
+	return errors.Join(err, os.Setenv("MILLRACE_MASK", maskProgram()))
+}
+
+// stop adds to exit what the filter has found in the step's results, and in the files that have changed since started.
+func (m *masker) stop(exit stepExit, started int64, terminationPath string) stepExit {
+	if m.filter == nil {
 		return exit
 	}
 	var results []messageEntry
-	for _, file := range s.resultFiles() {
-		content, _, err := s.readResultFile(file.path, file.symlinkCheckDepth) // recordExit reports the error
-		if err == nil && exit.commandRan && (!file.kind.isTaskLevel() || asUTF8(content) != s.inheritedResultValues[file.name]) {
+	if exit.commandRan {
+		results = m.newResults(terminationPath)
+	}
+	exit.secrets = m.filter.stop(results, started)
+	marks, _, checked := strings.Cut(exit.secrets, "\t")
+	exit.hasSecrets = marks != "" || !checked && len(results) > 0
+	if exit.hasSecrets && m.results.inSidecar {
+		_ = overwriteFile(m.layout.postFile+secretsSuffix, "") // if this fails, so does the post file, and the sidecar prints nothing
+	}
+	return exit
+}
+
+// newResults returns the results that the command has written, to files or to the termination message.
+func (m *masker) newResults(terminationPath string) (results []messageEntry) {
+	for _, file := range m.results.files() {
+		content, _, err := m.results.readFile(file.path, file.symlinkCheckDepth)
+		if err != nil {
+			continue // recordExit reports the error
+		}
+		if isInherited := file.kind.isTaskLevel() && asUTF8(content) == m.results.inherited[file.name]; !isInherited {
 			results = append(results, messageEntry{Key: file.name, Value: string(content)})
 		}
 	}
-	if message, _ := readRegularFile(s.terminationPath, maxCommandMessageBytes); exit.commandRan { // a command can write results there too
-		written, _ := s.filterDeclaredResults(message)
-		results = append(results, written...)
-	}
-	exit.secrets = f.stop(results, started)
-	marks, _, checked := strings.Cut(exit.secrets, "\t")
-	exit.hasSecrets = marks != "" || !checked && len(results) > 0
-	if exit.hasSecrets && s.resultsInSidecar {
-		_ = overwriteFile(s.postFile+secretsSuffix, "") // if this fails, so does the post file, and the sidecar prints nothing
-	}
-	return exit
+	message, _ := readRegularFile(terminationPath, maxCommandMessageBytes)
+	written, _ := m.results.filterDeclared(message)
+	return append(results, written...)
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"millrace/internal/formats/logcipher"
+	"millrace/internal/formats/podflag"
 )
 
 // maxMessageBytes is the kubelet's termination message limit. Pods with many containers get less.
@@ -49,47 +50,67 @@ type messageEntry struct {
 	Type  entryType `json:"type"`
 }
 
-// writeMessage writes the termination message. If results are unreadable or too large, it writes an
+// A messageWriter reports a step's outcome and results in the container's termination message.
+type messageWriter struct {
+	path     string // empty turns the message off
+	maxBytes int    // what the kubelet keeps of the message
+	compress bool   // compress an oversized message
+	// maxOverflowBytes is the size limit of a message that does not fit in maxBytes. Such a message is compressed.
+	// If it still does not fit, it is printed to the log instead.
+	maxOverflowBytes int
+
+	results *resultStore
+	onError *errorPolicy // a result can be postponed only if another step will run
+}
+
+func (m *messageWriter) addFlags(f podflag.Set) {
+	f.StringVar(&m.path, podflag.TerminationPath, "/tekton/termination", "`file` for the termination message")
+	f.IntVar(&m.maxBytes, podflag.MaxMessage, maxMessageBytes, "the kubelet's size limit for the termination message, in `bytes`")
+	f.BoolVar(&m.compress, podflag.Compress, false, "compress the termination message if it exceeds -max_message")
+	f.IntVar(&m.maxOverflowBytes, podflag.OverflowUpTo, 0, "maximum `bytes` of a termination message that is compressed or logged if it exceeds -max_message")
+}
+
+// write writes the termination message. If results are unreadable or too large, it writes an
 // error entry instead of them.
-func (s *stepRunner) writeMessage(exit stepExit) error {
-	status := exit.statusEntries(s.continueOnError)
-	all, unreported, err := s.withResultEntries(status, exit)
+func (m *messageWriter) write(exit stepExit) error {
+	status := exit.statusEntries(m.onError.continueOnError)
+	all, unreported, err := m.withResultEntries(status, exit)
 	if err != nil {
-		return errors.Join(err, s.writeEntries(s.withErrorEntry(s.withOutdatedEntry(status, unreported), err, exit), false))
+		return errors.Join(err, m.writeEntries(m.withErrorEntry(m.withOutdatedEntry(status, unreported), err, exit), false))
 	}
 	marks, files, _ := strings.Cut(exit.secrets, "\t")
-	all = s.withEntryIfRoom(s.withEntryIfRoom(all, "Secrets", marks), "Files", files)
+	all = m.withEntryIfRoom(m.withEntryIfRoom(all, "Secrets", marks), "Files", files)
 	if !exit.commandRan {
-		return errors.Join(s.writeEntries(s.withOptionalEntry(all, "Writes", exit.writes), false), s.saveReportedResults(all, unreported))
+		return errors.Join(m.writeEntries(m.withOptionalEntry(all, "Writes", exit.writes), false), m.results.saveReported(all, unreported))
 	}
-	all = s.withOptionalEntry(s.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
-	all = s.withOptionalEntry(all, "UnusedCaches", strings.Join(exit.unusedCaches, " "))
-	return errors.Join(s.writeEntries(all, exit.hasSecrets), s.saveReportedResults(all, unreported))
+	all = m.withOptionalEntry(m.withOptionalEntry(all, "Writes", exit.writes), "Usage", exit.usage)
+	all = m.withOptionalEntry(all, "UnusedCaches", strings.Join(exit.unusedCaches, " "))
+	return errors.Join(m.writeEntries(all, exit.hasSecrets), m.results.saveReported(all, unreported))
 }
 
 // podMessageBytes is what the kubelet divides among the termination messages of a pod's containers.
 const podMessageBytes = 12 << 10
 
 // withEntryIfRoom appends an internal entry, unless that could decide whether the message fits, with any number of injected containers.
-func (s *stepRunner) withEntryIfRoom(entries []messageEntry, key, value string) []messageEntry {
+func (m *messageWriter) withEntryIfRoom(entries []messageEntry, key, value string) []messageEntry {
 	if value == "" {
 		return entries
 	}
 	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
-	before, after := len(s.encodeMessage(entries)), len(s.encodeMessage(more))
-	goesToLog := before > s.maxMessageBytes && after <= s.maxOverflowBytes
-	if goesToLog || after <= s.maxMessageBytes && podMessageBytes/before == podMessageBytes/after {
+	before, after := len(m.encodeMessage(entries)), len(m.encodeMessage(more))
+	goesToLog := before > m.maxBytes && after <= m.maxOverflowBytes
+	if goesToLog || after <= m.maxBytes && podMessageBytes/before == podMessageBytes/after {
 		return more
 	}
-	return s.withOptionalEntry(entries, key, value)
+	return m.withOptionalEntry(entries, key, value)
 }
 
 // withOptionalEntry appends an internal entry only if the message is sure to stay whole. -max_message does not count the containers
 // that a webhook injects.
-func (s *stepRunner) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
+func (m *messageWriter) withOptionalEntry(entries []messageEntry, key, value string) []messageEntry {
 	const injectedContainers = 3
 	more := append(slices.Clip(entries), messageEntry{key, value, internalEntry})
-	if value == "" || len(s.encodeMessage(more)) > podMessageBytes/(podMessageBytes/s.maxMessageBytes+injectedContainers) {
+	if value == "" || len(m.encodeMessage(more)) > podMessageBytes/(podMessageBytes/m.maxBytes+injectedContainers) {
 		return entries
 	}
 	return more
@@ -97,16 +118,16 @@ func (s *stepRunner) withOptionalEntry(entries []messageEntry, key, value string
 
 // withErrorEntry appends an entry that explains why results are missing. It truncates the text to
 // fit.
-func (s *stepRunner) withErrorEntry(statusEntries []messageEntry, err error, exit stepExit) []messageEntry {
+func (m *messageWriter) withErrorEntry(statusEntries []messageEntry, err error, exit stepExit) []messageEntry {
 	key, text := "ResultError", err.Error()
 	if large, ok := errors.AsType[*messageTooLargeError](err); ok {
 		key, text = "TooLarge", fmt.Sprintf("%s (a step can report %d bytes, JSON included)", large.sizes(), large.limit)
-		if !s.allowsNextStep(exit) {
+		if !m.onError.allowsNextStep(exit) {
 			text += fmt.Sprintf(", and the step has also failed with exit code %d", exit.exitCode)
 		}
 	}
 	for ; text != ""; text = text[:len(text)*9/10] {
-		if all := append(slices.Clip(statusEntries), messageEntry{key, text, internalEntry}); len(encodeJSON(all)) <= s.maxMessageBytes {
+		if all := append(slices.Clip(statusEntries), messageEntry{key, text, internalEntry}); len(encodeJSON(all)) <= m.maxBytes {
 			return all
 		}
 	}
@@ -114,50 +135,50 @@ func (s *stepRunner) withErrorEntry(statusEntries []messageEntry, err error, exi
 }
 
 // withResultEntries adds the results to the message's entries. It also returns the task results whose values it leaves out.
-func (s *stepRunner) withResultEntries(statusEntries []messageEntry, exit stepExit) ([]messageEntry, []sizedResult, error) {
-	if !exit.commandRan && len(s.postponedResults) == 0 {
+func (m *messageWriter) withResultEntries(statusEntries []messageEntry, exit stepExit) ([]messageEntry, []sizedResult, error) {
+	if !exit.commandRan && len(m.results.postponed) == 0 {
 		return statusEntries, nil, nil
 	}
 	if !exit.commandRan {
-		return s.fitResults(statusEntries, nil, s.postponedResults, exit)
+		return m.fitResults(statusEntries, nil, m.results.postponed, exit)
 	}
-	fromFiles, unread, err := s.readResults()
+	fromFiles, unread, err := m.results.readChanged(m.maxBytes)
 	if err != nil {
 		return nil, nil, err
 	}
 	var results []messageEntry
-	if !s.resultsInSidecar {
-		written := dedupEntries(slices.Concat(s.entriesWrittenByCommand(), fromFiles))
-		for _, file := range s.resultFiles() { // the controller infers from this order which results a truncated message has lost
+	if !m.results.inSidecar {
+		written := dedupEntries(slices.Concat(m.entriesWrittenByCommand(), fromFiles))
+		for _, file := range m.results.files() { // the controller infers from this order which results a truncated message has lost
 			if i := slices.IndexFunc(written, func(e messageEntry) bool { return e.Key == file.name && e.Type == file.kind }); i >= 0 {
 				results = append(results, written[i])
 			}
 		}
 	}
-	return s.fitResults(slices.Concat(results, statusEntries), fromFiles, unread, exit)
+	return m.fitResults(slices.Concat(results, statusEntries), fromFiles, unread, exit)
 }
 
-// isOptionalResult reports whether only later steps need a result. They read its file, so the message may leave it out.
-func (s *stepRunner) isOptionalResult(kind entryType, name string) bool {
-	return kind == stepResultEntry && slices.Contains(s.optionalResultNames, name)
+// isOptional reports whether only later steps need a result. They read its file, so the message may leave it out.
+func (r *resultStore) isOptional(kind entryType, name string) bool {
+	return kind == stepResultEntry && slices.Contains(r.optionalNames, name)
 }
 
 // encodeMessage returns the entries as JSON, compressed only if allowed and necessary to fit.
-func (s *stepRunner) encodeMessage(entries []messageEntry) []byte {
+func (m *messageWriter) encodeMessage(entries []messageEntry) []byte {
 	plain := encodeJSON(entries)
-	allowed := s.compressionEnabled && len(plain) <= maxUncompressedSize || len(plain) <= s.maxOverflowBytes
-	if allowed && len(plain) > s.maxMessageBytes {
+	allowed := m.compress && len(plain) <= maxUncompressedSize || len(plain) <= m.maxOverflowBytes
+	if allowed && len(plain) > m.maxBytes {
 		return compressMessage(plain)
 	}
 	return plain
 }
 
-func (s *stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error {
-	if s.terminationPath == "" {
+func (m *messageWriter) writeEntries(entries []messageEntry, hasSecrets bool) error {
+	if m.path == "" {
 		return nil
 	}
-	message := string(s.encodeMessage(entries))
-	if len(message) > s.maxMessageBytes && s.maxOverflowBytes > 0 {
+	message := string(m.encodeMessage(entries))
+	if len(message) > m.maxBytes && m.maxOverflowBytes > 0 {
 		logged, key := message, ""
 		if hasSecrets {
 			logged, key = logcipher.Encrypt(message)
@@ -165,7 +186,7 @@ func (s *stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error
 		logf("termination message: %s", logged)
 		message = strings.TrimSpace(messageInLog + " " + key)
 	}
-	if err := overwriteFile(s.terminationPath, message); err != nil {
+	if err := overwriteFile(m.path, message); err != nil {
 		return fmt.Errorf("writing the termination message: %w", err)
 	}
 	return nil
@@ -173,21 +194,21 @@ func (s *stepRunner) writeEntries(entries []messageEntry, hasSecrets bool) error
 
 // entriesWrittenByCommand returns the declared results that the command wrote to the termination
 // message. It drops anything else with a warning.
-func (s *stepRunner) entriesWrittenByCommand() []messageEntry {
-	content, err := readRegularFile(s.terminationPath, maxCommandMessageBytes)
+func (m *messageWriter) entriesWrittenByCommand() []messageEntry {
+	content, err := readRegularFile(m.path, maxCommandMessageBytes)
 	if len(content) == 0 {
 		return nil
 	}
-	entries, keptAll := s.filterDeclaredResults(content)
+	entries, keptAll := m.results.filterDeclared(content)
 	if err != nil || !keptAll {
-		logf("the command wrote to the termination message %s: only declared results in Tekton's format are kept", s.terminationPath)
+		logf("the command wrote to the termination message %s: only declared results in Tekton's format are kept", m.path)
 	}
 	return entries
 }
 
-// filterDeclaredResults returns the declared results in an untrusted message, and whether it kept
+// filterDeclared returns the declared results in an untrusted message, and whether it kept
 // everything.
-func (s *stepRunner) filterDeclaredResults(message []byte) (entries []messageEntry, keptAll bool) {
+func (r *resultStore) filterDeclared(message []byte) (entries []messageEntry, keptAll bool) {
 	var elements []json.RawMessage
 	if json.Unmarshal(message, &elements) != nil {
 		return nil, false
@@ -195,7 +216,7 @@ func (s *stepRunner) filterDeclaredResults(message []byte) (entries []messageEnt
 	keptAll = true
 	for _, element := range elements {
 		var e messageEntry
-		if json.Unmarshal(element, &e) != nil || !s.isDeclaredResult(e) {
+		if json.Unmarshal(element, &e) != nil || !r.isDeclared(e) {
 			keptAll = false
 			continue
 		}
@@ -204,12 +225,12 @@ func (s *stepRunner) filterDeclaredResults(message []byte) (entries []messageEnt
 	return entries, keptAll
 }
 
-func (s *stepRunner) isDeclaredResult(e messageEntry) bool {
+func (r *resultStore) isDeclared(e messageEntry) bool {
 	switch e.Type {
 	case taskResultEntry:
-		return slices.Contains(s.resultNames, e.Key)
+		return slices.Contains(r.taskNames, e.Key)
 	case stepResultEntry:
-		return slices.Contains(s.stepResultNames, e.Key)
+		return slices.Contains(r.stepNames, e.Key)
 	default:
 		return false
 	}

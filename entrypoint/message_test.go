@@ -21,15 +21,15 @@ func FuzzDeclared(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
-	s := stepRunner{resultNames: []string{"r"}, stepResultNames: []string{"s"}}
+	s := resultStore{taskNames: []string{"r"}, stepNames: []string{"s"}}
 	f.Fuzz(func(t *testing.T, message []byte) {
-		kept, _ := s.filterDeclaredResults(message)
+		kept, _ := s.filterDeclared(message)
 		for _, e := range kept {
 			if !(e.Type == taskResultEntry && e.Key == "r" || e.Type == stepResultEntry && e.Key == "s") {
 				t.Fatalf("kept %+v", e)
 			}
 		}
-		again, all := s.filterDeclaredResults(encodeJSON(kept))
+		again, all := s.filterDeclared(encodeJSON(kept))
 		if !slices.Equal(again, kept) || !all {
 			t.Fatalf("kept %+v, then %+v", kept, again)
 		}
@@ -63,10 +63,10 @@ func FuzzParseStep(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if len(s.command) == 0 || s.command[0] == "" || s.timeout < 0 {
+		if len(s.process.command) == 0 || s.process.command[0] == "" || s.process.timeout < 0 {
 			t.Fatalf("accepted %+v", s)
 		}
-		for _, name := range append(s.resultNames, s.stepResultNames...) {
+		for _, name := range append(s.results.taskNames, s.results.stepNames...) {
 			if name == "" || name == ".." || strings.Contains(name, "/") {
 				t.Fatalf("accepted result %q", name)
 			}
@@ -94,15 +94,15 @@ func TestStepResultThatIsOnlyPassedOnNeedNotFit(t *testing.T) {
 		"larger than an object": {4096, maxKubernetesObjectBytes + 1, []string{"token"}, "task small"},
 		"a task result":         {12 << 10 / 11, 1200, []string{"small"}, ""},
 	} {
-		s := stepRunner{
-			maxMessageBytes: c.limit, resultsDir: t.TempDir(), metadataDir: t.TempDir(),
-			resultNames: []string{"task"}, stepResultNames: []string{"small", "token"}, optionalResultNames: c.optional,
-		}
-		must(t, os.Mkdir(s.metadataDir+"/results", 0o755))
-		for file, size := range map[string]int{s.resultsDir + "/task": 1, s.metadataDir + "/results/small": 1, s.metadataDir + "/results/token": c.size} {
+		s := newStepRunner()
+		s.message.maxBytes, s.results.dir, s.layout.metadataDir = c.limit, t.TempDir(), t.TempDir()
+		s.results.taskNames, s.results.stepNames, s.results.optionalNames = []string{"task"}, []string{"small", "token"}, c.optional
+		stepDir := s.layout.metadataDir + "/results"
+		must(t, os.Mkdir(stepDir, 0o755))
+		for file, size := range map[string]int{s.results.dir + "/task": 1, stepDir + "/small": 1, stepDir + "/token": c.size} {
 			must(t, os.WriteFile(file, []byte(strings.Repeat("x", size)), 0o644))
 		}
-		entries, _, err := s.withResultEntries(nil, stepExit{commandRan: true})
+		entries, _, err := s.message.withResultEntries(nil, stepExit{commandRan: true})
 		keys := make([]string, len(entries))
 		for i, e := range entries {
 			keys[i] = e.Key

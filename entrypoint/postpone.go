@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"millrace/internal/base/collect"
 )
 
 // This file decides which results fit in the termination message. A task result's value is final only when no later step can change
@@ -39,41 +41,41 @@ func (e *messageTooLargeError) sizes() string {
 }
 
 // isStillPostponed reports whether an earlier step has postponed the result, and no step has deleted its file since.
-func (s *stepRunner) isStillPostponed(file resultFile) (sizedResult, bool) {
-	i := slices.IndexFunc(s.postponedResults, func(r sizedResult) bool { return r.Name == file.name })
+func (r *resultStore) isStillPostponed(file resultFile) (sizedResult, bool) {
+	i := slices.IndexFunc(r.postponed, func(p sizedResult) bool { return p.Name == file.name })
 	if i < 0 || !file.kind.isTaskLevel() {
 		return sizedResult{}, false
 	}
 	_, err := os.Lstat(file.path)
-	return s.postponedResults[i], !errors.Is(err, fs.ErrNotExist)
+	return r.postponed[i], !errors.Is(err, fs.ErrNotExist)
 }
 
 // mayChangeLater reports whether a later step may still shorten a task result. A result that no pod could report fails on Tekton
 // too. It counts as final unless a later step names its file, so that a step that deploys does not run in a task that must fail.
-func (s *stepRunner) mayChangeLater(r sizedResult, exit stepExit) bool {
-	anotherStepRuns := s.index < len(s.stepContainers)-1 && (s.allowsNextStep(exit) || s.continuesAfterFailureInDebug(exit))
-	return anotherStepRuns && (r.Size <= maxMessageBytes || slices.Contains(s.laterResultNames, r.Name))
+func (m *messageWriter) mayChangeLater(r sizedResult, exit stepExit) bool {
+	anotherStepRuns := m.results.layout.hasNextStep() && (m.onError.allowsNextStep(exit) || m.onError.continuesAfterFailureInDebug(exit))
+	return anotherStepRuns && (r.Size <= maxMessageBytes || slices.Contains(m.results.laterNames, r.Name))
 }
 
 // fitResults returns the entries of the message, and the results that it postpones. fromFiles are those of all that were read from
 // files, and unread those that could not be read whole. If it fails, it returns the task results whose new values are lost.
-func (s *stepRunner) fitResults(all, fromFiles []messageEntry, unread []sizedResult, exit stepExit) ([]messageEntry, []sizedResult, error) {
-	isOptional := func(e messageEntry) bool { return s.isOptionalResult(e.Type, e.Key) }
+func (m *messageWriter) fitResults(all, fromFiles []messageEntry, unread []sizedResult, exit stepExit) ([]messageEntry, []sizedResult, error) {
+	isOptional := func(e messageEntry) bool { return m.results.isOptional(e.Type, e.Key) }
 	canWait := func(e messageEntry) bool {
-		return e.Type.isTaskLevel() && slices.Contains(fromFiles, e) && s.mayChangeLater(sizeOf(e), exit)
+		return e.Type.isTaskLevel() && slices.Contains(fromFiles, e) && m.mayChangeLater(sizeOf(e), exit)
 	}
 	postponed := slices.Clone(unread)
 	fits := func(entries []messageEntry) bool {
-		return len(s.encodeMessage(s.withOutdatedEntry(entries, postponed))) <= max(s.maxMessageBytes, s.maxOverflowBytes)
+		return len(m.encodeMessage(m.withOutdatedEntry(entries, postponed))) <= max(m.maxBytes, m.maxOverflowBytes)
 	}
-	required := slices.DeleteFunc(slices.Clone(all), isOptional)
-	if slices.ContainsFunc(unread, func(r sizedResult) bool { return !s.mayChangeLater(r, exit) }) {
-		return s.tooLarge(required, unread)
+	required := collect.Filter(all, func(e messageEntry) bool { return !isOptional(e) })
+	if slices.ContainsFunc(unread, func(r sizedResult) bool { return !m.mayChangeLater(r, exit) }) {
+		return m.tooLarge(required, unread)
 	}
 	for kept := required; !fits(kept); {
 		e, ok := largest(kept, canWait)
 		if !ok {
-			return s.tooLarge(required, unread)
+			return m.tooLarge(required, unread)
 		}
 		kept, all, postponed = without(kept, e), without(all, e), append(postponed, sizeOf(e))
 	}
@@ -81,11 +83,11 @@ func (s *stepRunner) fitResults(all, fromFiles []messageEntry, unread []sizedRes
 		e, _ := largest(all, isOptional) // the others fit
 		all = without(all, e)
 	}
-	return s.withOutdatedEntry(all, postponed), postponed, nil
+	return m.withOutdatedEntry(all, postponed), postponed, nil
 }
 
-func (s *stepRunner) tooLarge(entries []messageEntry, unread []sizedResult) (_ []messageEntry, lost []sizedResult, _ error) {
-	err := &messageTooLargeError{limit: s.maxMessageBytes, results: slices.Clone(unread)}
+func (m *messageWriter) tooLarge(entries []messageEntry, unread []sizedResult) (_ []messageEntry, lost []sizedResult, _ error) {
+	err := &messageTooLargeError{limit: m.maxBytes, results: slices.Clone(unread)}
 	lost = slices.Clone(unread)
 	for _, e := range entries {
 		if e.Type != internalEntry {
@@ -99,10 +101,10 @@ func (s *stepRunner) tooLarge(entries []messageEntry, unread []sizedResult) (_ [
 }
 
 // withOutdatedEntry appends the names of the unreported results for which an earlier step has reported a value. The controller drops those values.
-func (s *stepRunner) withOutdatedEntry(entries []messageEntry, unreported []sizedResult) []messageEntry {
+func (m *messageWriter) withOutdatedEntry(entries []messageEntry, unreported []sizedResult) []messageEntry {
 	var names []string
 	for _, r := range unreported {
-		if _, reported := s.inheritedResultValues[r.Name]; reported {
+		if _, reported := m.results.inherited[r.Name]; reported {
 			names = append(names, r.Name)
 		}
 	}
@@ -122,5 +124,5 @@ func largest(entries []messageEntry, matches func(messageEntry) bool) (found mes
 }
 
 func without(entries []messageEntry, e messageEntry) []messageEntry {
-	return slices.DeleteFunc(slices.Clone(entries), func(other messageEntry) bool { return other == e })
+	return collect.Filter(entries, func(other messageEntry) bool { return other != e })
 }

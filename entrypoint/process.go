@@ -6,28 +6,48 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/podflag"
 )
+
+// A process runs the step's command.
+type process struct {
+	command    []string      // the executable and its arguments; never empty
+	timeout    time.Duration // 0 disables the timeout
+	hermetic   bool          // see isHermetic
+	cgroupRoot string        // where the cgroups are mounted; empty turns the measuring of usage off
+	output     outputCopies
+	lifetime   sidecarLifetime
+}
+
+func (p *process) addFlags(f podflag.Set) {
+	p.output.addFlags(f)
+	p.lifetime.addFlags(f)
+	f.DurationVar(&p.timeout, podflag.Timeout, 0, "how long the command may run")
+	f.BoolVar(&p.hermetic, podflag.Hermetic, false, "run the command without a network")
+	f.StringVar(&p.cgroupRoot, podflag.CgroupDir, "/sys/fs/cgroup", "`directory` of the cgroups; if it is empty, the step's usage is not measured")
+}
 
 // execute runs the command to completion in a new process group. It avoids os/exec, whose Wait
 // would race with PID 1's reaping of orphans.
-func (s *stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, error) {
-	if s.replaceProcess {
-		return stepExit{}, explainExecError(path, syscall.Exec(path, s.command, os.Environ()))
+func (p *process) execute(path string, signals <-chan os.Signal) (stepExit, error) {
+	if p.lifetime.replaceProcess {
+		return stepExit{}, explainExecError(path, syscall.Exec(path, p.command, os.Environ()))
 	}
-	out, err := s.openStreams()
+	out, err := p.output.open()
 	if err != nil {
 		return stepExit{}, err
 	}
-	stopMeasuring := s.startMeasuring()
-	pid, err := s.spawn(path, out.childFDs())
+	stopMeasuring := p.startMeasuring()
+	pid, err := p.spawn(path, out.childFDs())
 	out.closeWriteEnds()
 	if err != nil {
 		return stepExit{}, err // the goroutines that copy output need no cleanup, because the process is about to exit
 	}
-	exit := s.waitForCommand(pid, signals)
+	exit := p.waitForCommand(pid, signals)
 	exit.usage = stopMeasuring()
 	if exit.commandExited() && !exit.signalled {
-		exit.signalled = out.awaitClosed(s.outputGracePeriod, signals)
+		exit.signalled = out.awaitClosed(p.output.gracePeriod, signals)
 	}
 	if err := out.finishCopy(); err != nil {
 		return stepExit{}, err
@@ -36,13 +56,13 @@ func (s *stepRunner) execute(path string, signals <-chan os.Signal) (stepExit, e
 }
 
 // waitForCommand forwards signals and enforces the timeout until the command exits.
-func (s *stepRunner) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
+func (p *process) waitForCommand(pid int, signals <-chan os.Signal) stepExit {
 	exited := make(chan syscall.WaitStatus, 1)
 	go func() { exited <- waitAndReapOrphans(pid) }()
 
 	var timeout <-chan time.Time
-	if s.timeout > 0 {
-		timer := time.NewTimer(s.timeout)
+	if p.timeout > 0 {
+		timer := time.NewTimer(p.timeout)
 		defer timer.Stop()
 		timeout = timer.C
 	}
@@ -54,7 +74,7 @@ func (s *stepRunner) waitForCommand(pid int, signals <-chan os.Signal) stepExit 
 			signalProcessGroup(pid, signalNumber(sig))
 		case <-timeout:
 			timedOut = true
-			logf("%s ran longer than its timeout of %v, killing it", s.command[0], s.timeout)
+			logf("%s ran longer than its timeout of %v, killing it", p.command[0], p.timeout)
 			signalProcessGroup(pid, syscall.SIGKILL)
 			_ = syscall.Kill(pid, syscall.SIGKILL) // the command may have left its process group
 		case status := <-exited:

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"millrace/internal/formats/podflag"
 )
 
 // maxScriptBytes limits how far -script_gzip can expand a script. The controller never reaches it,
@@ -21,10 +23,30 @@ const (
 	gzipHeaderBytes = 10
 )
 
-// appendCompressedScript decodes a value of -script_gzip and appends it to the script.
-func (s *stepRunner) appendCompressedScript(encoded string) error {
+// A stepScript is written to its file just before the command runs.
+type stepScript struct {
+	segments resultTemplate
+	file     string // empty if the step has no script
+}
+
+func (s *stepScript) addFlags(f podflag.Set) {
+	// The flag is repeatable, because a script may exceed the 128 KiB limit of one argument.
+	f.Func(podflag.Script, "a `piece` of the script; may be repeated", func(text string) error {
+		s.segments = append(s.segments, templateSegment{Text: text})
+		return nil
+	})
+	f.Func(podflag.ScriptGzip, "like -script, for a `piece` in gzip and base64", s.appendCompressed)
+	f.Func(podflag.ScriptArtifact, "append the value of this artifact `reference` to the script", func(ref string) error {
+		s.segments = append(s.segments, templateSegment{Artifact: ref})
+		return nil
+	})
+	f.StringVar(&s.file, podflag.ScriptFile, "", "`file` to write the script to")
+}
+
+// appendCompressed decodes a value of -script_gzip and appends it to the script.
+func (s *stepScript) appendCompressed(encoded string) error {
 	remaining := maxScriptBytes
-	for _, segment := range s.script {
+	for _, segment := range s.segments {
 		remaining -= len(segment.Text)
 	}
 	compressed, err := base64.StdEncoding.DecodeString(encoded)
@@ -38,15 +60,15 @@ func (s *stepRunner) appendCompressedScript(encoded string) error {
 	case len(text) > remaining:
 		return fmt.Errorf("the script exceeds %d MiB", maxScriptBytes>>20)
 	}
-	s.script = append(s.script, templateSegment{Text: string(text)})
+	s.segments = append(s.segments, templateSegment{Text: string(text)})
 	return nil
 }
 
-// scriptText returns the script with the artifacts of earlier steps filled in.
-func (s *stepRunner) scriptText() string {
+// text returns the script with the artifacts of earlier steps filled in.
+func (s *stepScript) text(results *resultStore) string {
 	var text strings.Builder
-	for _, p := range s.script {
-		text.WriteString(p.Text + s.artifactText(p.Artifact))
+	for _, p := range s.segments {
+		text.WriteString(p.Text + results.artifactText(p.Artifact))
 	}
 	return text.String()
 }

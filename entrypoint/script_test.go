@@ -117,10 +117,10 @@ func FuzzCompressedScript(f *testing.F) {
 	f.Add("echo $$ \x00")
 	f.Add(gzipBase64("echo"))
 	f.Fuzz(func(t *testing.T, text string) {
-		_ = new(stepRunner).appendCompressedScript(text) // must not panic
-		var s stepRunner
-		if err := s.appendCompressedScript(gzipBase64(text)); err != nil || s.scriptText() != text {
-			t.Errorf("%q became %q, error %v", text, s.scriptText(), err)
+		_ = new(stepScript).appendCompressed(text) // must not panic
+		var s stepScript
+		if err := s.appendCompressed(gzipBase64(text)); err != nil || s.text(nil) != text {
+			t.Errorf("%q became %q, error %v", text, s.text(nil), err)
 		}
 	})
 }

@@ -17,72 +17,43 @@ const (
 	reasonPostFileFailed  = "NextStepNotTold"
 )
 
-// A stepRunner runs one Tekton step, as configured by the entrypoint's flags.
+// A stepRunner runs one step, or a sidecar's script. Each field does one job and has its own file, where it defines its flags.
+// The methods of stepRunner only decide the order.
 type stepRunner struct {
-	podLayout
-	index    int    // the step's position in stepContainers
-	linksDir string // writable mount of this container's /tekton/steps
+	layout stepLayout
 
-	waitFiles      []string // files that must all exist before the command starts
-	waitForContent bool     // also wait until waitFiles are not empty
-	holdLock       bool     // hold a lock on the file "started", so that other containers can tell whether this step is alive
-	postFile       string   // written when the step finishes; with ".err" appended, later steps are skipped
+	// These act before the command.
+	start        fileWait // for the previous step's post file
+	credentials  credentialConfig
+	repositories uploadedRepositories
+	substituter  resultSubstituter
+	script       stepScript
+	caches       buildCaches
 
-	terminationPath       string
-	metadataDir           string // holds this step's exitCode and results/
-	resultsDir            string
-	resultNames           []string          // names of files in resultsDir
-	stepResultNames       []string          // names of files in metadataDir/results
-	optionalResultNames   []string          // step results that the termination message may leave out
-	laterResultNames      []string          // task results whose files a later step names
-	workspaceDirs         []string          // directories that a result may link into
-	inheritedResultValues map[string]string // task results that earlier steps reported
-	postponedResults      []sizedResult     // task results that earlier steps had no room for
-	symlinkedResultValues map[string]string // values of symlinked task results, read before the command starts
+	// These run the command, or surround it.
+	process  process
+	masker   masker
+	debugger debugger
 
-	continueOnError    bool          // the next step runs after the command fails
-	continueInDebug    bool          // like continueOnError, for a step with breakpoints
-	ignoreExitCode     bool          // exit with 0 even if the command fails
-	timeout            time.Duration // 0 disables the timeout
-	compressionEnabled bool          // compress an oversized termination message
-	// maxOverflowBytes is the size limit of a termination message that does not fit in maxMessageBytes. Such a message is compressed.
-	// If it still does not fit, it is printed to the log instead.
-	maxOverflowBytes  int
-	resultsInSidecar  bool   // the results sidecar logs the results, so the termination message omits them
-	maxMessageBytes   int    // termination message limit, in bytes
-	stdoutPath        string // receives a copy of stdout
-	stderrPath        string
-	outputGracePeriod time.Duration // how long to wait for output from background processes
+	// These report the outcome.
+	onError errorPolicy
+	results resultStore
+	writes  writeChecker
+	message messageWriter
+}
 
-	marker          string           // the MARKER in $(MARKER=REFERENCE), the syntax for a reference to an earlier step's output
-	markedEnv       []string         // names of the environment variables that may contain references to earlier steps' output
-	whenExpressions []whenExpression // the step is skipped unless all of these expressions are true
-
-	artifactsEnabled bool
-	hermetic         bool
-	debugDir         string // directory for debug scripts; empty disables breakpoints
-	pauseBeforeStep  bool
-	pauseDir         string // if set, a failed step pauses for millrace run --debug
-
-	checkedDirs []string // NAME=DIRECTORY, for checkWrites
-
-	repositoryDir string   // the repositories that millrace run has uploaded; see package redirect
-	cgroupRoot    string   // where the cgroups are mounted
-	maskArgs      []string // the arguments of the log filter; nil turns masking off
-
-	caches    []string // the build caches that concern a tool, as NAME=DIRECTORY
-	cacheRoot string   // holds the directories that Millrace has chosen for them
-
-	credentials           credentialConfig
-	lastingDirs           []string      // mount paths of the volumes that outlive the pod, other than workspaces
-	keepAliveAfterSuccess bool          // for a native sidecar: keep running after success until a signal arrives
-	minLifetime           time.Duration // for a native sidecar: keep running for at least this long, unless a signal arrives
-	replaceProcess        bool          // for a regular (not native) sidecar: replace this process with the command
-
-	script     resultTemplate // written to scriptFile just before the command runs
-	scriptFile string
-	workingDir string   // the directory in which the container started
-	command    []string // the executable and its arguments; never empty
+// newStepRunner returns a stepRunner whose parts are connected, but not configured yet.
+func newStepRunner() *stepRunner {
+	s := &stepRunner{}
+	s.repositories.layout = &s.layout
+	s.substituter.results = &s.results
+	s.process.output.results = &s.results
+	s.masker = masker{layout: &s.layout, results: &s.results}
+	s.debugger.layout = &s.layout
+	s.results.layout = &s.layout
+	s.writes.layout = &s.layout
+	s.message = messageWriter{results: &s.results, onError: &s.onError}
+	return s
 }
 
 // A stepExit describes how a step finished.
@@ -94,11 +65,11 @@ type stepExit struct {
 	skippedByWhen bool      // a when expression was false; the next step still runs
 
 	fetched   bool   // git has asked for the commit of millrace run
-	writes    string // the result of checkWrites
+	writes    string // the result of writeChecker.check
 	usage     string // the result of measureUsage
 	signalled bool   // the container received a signal while the command ran
 
-	unusedCaches []string // the result of useCaches
+	unusedCaches []string // the result of buildCaches.use
 
 	hasSecrets bool   // the results contain a secret, or could not be checked
 	secrets    string // the marks of those secrets, a tab, and where the step has left secrets in shared volumes; see logFilter.stop
@@ -113,38 +84,67 @@ func exitWithoutCommand(code int, reason string) stepExit {
 
 // run waits for the previous step, runs the command and records the outcome. It returns the exit
 // code.
-func (s stepRunner) run(signals <-chan os.Signal) int {
-	s.workingDir, _ = syscall.Getwd() // read it before waiting, because an earlier step may delete the directory; empty on error
-	filter, err := s.startMasking(signals)
-	if err != nil {
+func (s *stepRunner) run(signals <-chan os.Signal) int {
+	s.layout.workingDir, _ = syscall.Getwd() // read it before waiting, because an earlier step may delete the directory; empty on error
+	if err := s.masker.start(s.process.isHermetic(), signals); err != nil {
 		logf("not starting the step: %v", err) // the command may contain a secret
-		if err = errors.Join(err, s.markContainerStarted()); !errors.As(err, new(waitInterruptedError)) {
+		if err = errors.Join(err, s.layout.markContainerStarted()); !errors.As(err, new(waitInterruptedError)) {
 			err = errors.Join(err, s.waitUntilRunnable(signals)) // fail only after the earlier steps
 		}
 		return s.recordExit(exitForWaitError(err))
 	}
-	if err := errors.Join(s.setUpCredentials(), s.redirectGit(), s.markContainerStarted(), s.waitUntilRunnable(signals)); err != nil {
-		logf("not starting %s: %v", s.command[0], err)
-		return s.recordExit(s.stopMasking(filter, 0, exitForWaitError(err)))
+	err := errors.Join(s.credentials.setUp(&s.layout), s.repositories.redirectGit(), s.layout.markContainerStarted(), s.waitUntilRunnable(signals))
+	if err != nil {
+		logf("not starting %s: %v", s.process.command[0], err)
+		return s.recordExit(s.masker.stop(exitForWaitError(err), 0, s.message.path))
 	}
-	s.inheritedResultValues, s.postponedResults = s.readInheritedResults()
-	s.symlinkedResultValues = s.readLinkedResults()
-	earliestExit := time.Now().Add(s.minLifetime)
-	started := time.Now().Unix()
-	exit := s.stopMasking(filter, started, s.runWithBreakpoints(signals))
-	exit.fetched = s.hasFetched()
+	s.results.recordStart()
+	started := time.Now()
+	exit := s.masker.stop(s.runWithBreakpoints(signals), started.Unix(), s.message.path)
+	exit.fetched = s.repositories.hasFetched()
 	status := s.recordExit(exit)
-	switch {
-	case s.keepAliveAfterSuccess && status == 0 && !exit.signalled:
-		waitForTermination(signals, nil)
-	case s.minLifetime > 0 && !exit.signalled:
-		waitForTermination(signals, time.After(time.Until(earliestExit)))
+	if !exit.signalled {
+		s.process.lifetime.delayExit(started, status, signals)
 	}
 	return status
 }
 
+// waitUntilRunnable blocks until the step's wait files exist and all step containers have started.
+func (s *stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
+	if err := s.start.wait(signals); err != nil {
+		return err
+	}
+	return awaitFiles(signals, s.layout.startedFiles()...)
+}
+
+// runWithBreakpoints runs the command. In debug mode it pauses before it or after a failure.
+func (s *stepRunner) runWithBreakpoints(signals <-chan os.Signal) stepExit {
+	if s.debugger.pauseBeforeStep {
+		if exit, resumed := s.debugger.pauseAtBreakpoint("before the step", "debug-beforestep", ".beforestepexit", signals); !resumed {
+			return exit
+		}
+	}
+	started := time.Now()
+	exit, err := s.prepareAndExecute(signals)
+	if err != nil {
+		logf("%v", err)
+		exit = exitWithoutCommand(exitFailed, "")
+	}
+	failed := exit.exitCode != 0 && exit.reason == "" && !exit.signalled
+	isIgnored := s.onError.ignoreExitCode && exit.commandRan
+	switch {
+	case failed && s.debugger.breakpointDir != "":
+		exit, _ = s.debugger.pauseAtBreakpoint("after a failure", "debug", ".breakpointexit", signals)
+		exit.commandRan = !exit.signalled // report the results, which the user may have corrected
+	case failed && s.debugger.pauseDir != "" && !isIgnored:
+		exit = s.debugger.pauseAfterFailure(exit, signals)
+	}
+	exit.startedAt = started
+	return exit
+}
+
 func (s *stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, error) {
-	switch shouldRun, err := s.substituteResults(); {
+	switch shouldRun, err := s.substituter.substitute(&s.process.command); {
 	case err != nil:
 		return stepExit{}, err
 	case !shouldRun:
@@ -154,17 +154,17 @@ func (s *stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, erro
 	if err := s.createStepFiles(); err != nil {
 		return stepExit{}, err
 	}
-	reenterWorkingDir(s.workingDir)
-	path, err := lookPath(s.command[0], os.Getenv("PATH"))
+	reenterWorkingDir(s.layout.workingDir)
+	path, err := lookPath(s.process.command[0], os.Getenv("PATH"))
 	if err != nil {
 		return stepExit{}, err
 	}
-	shareCaches, unusedCaches, err := s.useCaches()
+	shareCaches, unusedCaches, err := s.caches.use(s.layout.lastingVolumes())
 	if err != nil {
 		return stepExit{}, err
 	}
 	defer shareCaches()
-	exit, err := s.execute(path, signals)
+	exit, err := s.process.execute(path, signals)
 	exit.unusedCaches = unusedCaches
 	return exit, err
 }
@@ -172,51 +172,52 @@ func (s *stepRunner) prepareAndExecute(signals <-chan os.Signal) (stepExit, erro
 // createStepFiles creates the step's directories and script. It runs after the earlier steps have
 // finished, so they cannot tamper with these paths.
 func (s *stepRunner) createStepFiles() error {
-	if s.metadataDir != "" {
-		if err := makeDir(s.metadataDir); err != nil {
+	if s.layout.metadataDir != "" {
+		if err := makeDir(s.layout.metadataDir); err != nil {
 			return err
 		}
-		if err := s.createOutputDirs(); err != nil {
+		if err := s.layout.createOutputDirs(); err != nil {
 			return err
 		}
 	}
-	if s.scriptFile == "" {
+	if s.script.file == "" {
 		return nil
 	}
-	if s.keepAliveAfterSuccess || s.minLifetime > 0 || s.replaceProcess { // a restarted sidecar must remove the script from its previous run
-		if err := os.Remove(s.scriptFile); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if s.process.lifetime.isSidecar() { // a restarted sidecar must remove the script from its previous run
+		if err := os.Remove(s.script.file); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
-	return writeNewFile(s.scriptFile, s.scriptText(), 0o755)
+	return writeNewFile(s.script.file, s.script.text(&s.results), 0o755)
 }
 
 // recordExit writes the termination message, the exit code and, last, the post file that starts the
 // next step. It returns the container's exit code.
 func (s *stepRunner) recordExit(exit stepExit) int {
-	runNext := s.allowsNextStep(exit)
-	exit.writes = s.checkWrites(exit.exitCode)
-	err := s.writeMessage(exit)
+	runNext := s.onError.allowsNextStep(exit)
+	exit.writes = s.writes.check(exit.exitCode)
+	err := s.message.write(exit)
 	// An unreadable result file fails the step. The step's onError setting decides whether the next step runs, as it does after a failed command.
 	_, unreadable := errors.AsType[unreadableResultError](err)
-	unreadable = unreadable && s.continueOnError
-	if (err == nil || unreadable) && (exit.commandExited() || exit.skippedByWhen) && s.metadataDir != "" {
-		err = errors.Join(err, overwriteFile(filepath.Join(s.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode)))
+	mayContinue := func() bool { return err == nil || unreadable && s.onError.continueOnError }
+	hasExitCode := exit.commandExited() || exit.skippedByWhen
+	if mayContinue() && hasExitCode && s.layout.metadataDir != "" {
+		err = errors.Join(err, overwriteFile(filepath.Join(s.layout.metadataDir, "exitCode"), strconv.Itoa(exit.exitCode)))
 	}
-	if postErr := s.writePostFile(runNext && (err == nil || unreadable) || s.continuesAfterFailureInDebug(exit)); postErr != nil {
+	if postErr := s.layout.writePostFile(runNext && mayContinue() || s.onError.continuesAfterFailureInDebug(exit)); postErr != nil {
 		err = errors.Join(err, fmt.Errorf("writing the file that starts the next step: %w", postErr))
 		// Try to write the post file with the ".err" suffix. If that fails too, the next step would
 		// wait forever, so report a reason that makes the controller stop the pod.
-		if s.writePostFile(false) != nil {
+		if s.layout.writePostFile(false) != nil {
 			exit.reason = reasonPostFileFailed
-			err = errors.Join(err, s.writeMessage(exit))
+			err = errors.Join(err, s.message.write(exit))
 		}
 	}
 	switch {
 	case err != nil:
 		logf("%v", err)
 		return exitFailed
-	case runNext && s.ignoreExitCode:
+	case runNext && s.onError.ignoreExitCode:
 		return 0
 	default:
 		return exit.exitCode

@@ -8,21 +8,36 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/podflag"
 )
+
+// outputCopies names the files that get a copy of the command's output, in addition to the log.
+type outputCopies struct {
+	stdoutPath, stderrPath string
+	gracePeriod            time.Duration // how long to wait for output from background processes
+	results                *resultStore  // decides which symlinks may be followed, because a copy may be a result
+}
+
+func (c *outputCopies) addFlags(f podflag.Set) {
+	f.StringVar(&c.stdoutPath, podflag.StdoutPath, "", "`file` that gets a copy of standard output")
+	f.StringVar(&c.stderrPath, podflag.StderrPath, "", "`file` that gets a copy of standard error")
+	f.DurationVar(&c.gracePeriod, podflag.OutputGrace, 30*time.Second, "how long to copy the output of background processes after the command exits")
+}
 
 type outputStreams struct {
 	stdout, stderr *outputTee // nil if the stream is not copied to a file
 }
 
-func (s *stepRunner) openStreams() (out outputStreams, err error) {
-	if s.stdoutPath != "" {
-		if out.stdout, err = s.openTee(os.Stdout, s.stdoutPath); err != nil {
-			return out, fmt.Errorf("copying standard output to %s: %w", s.stdoutPath, err)
+func (c *outputCopies) open() (out outputStreams, err error) {
+	if c.stdoutPath != "" {
+		if out.stdout, err = c.openTee(os.Stdout, c.stdoutPath); err != nil {
+			return out, fmt.Errorf("copying standard output to %s: %w", c.stdoutPath, err)
 		}
 	}
-	if s.stderrPath != "" {
-		if out.stderr, err = s.openTee(os.Stderr, s.stderrPath); err != nil {
-			return out, fmt.Errorf("copying standard error to %s: %w", s.stderrPath, err)
+	if c.stderrPath != "" {
+		if out.stderr, err = c.openTee(os.Stderr, c.stderrPath); err != nil {
+			return out, fmt.Errorf("copying standard error to %s: %w", c.stderrPath, err)
 		}
 	}
 	return out, nil
@@ -82,8 +97,8 @@ type outputTee struct {
 	copyErr  chan error
 }
 
-func (s *stepRunner) openTee(log *os.File, path string) (*outputTee, error) {
-	path, err := s.resolveLink(path)
+func (c *outputCopies) openTee(log *os.File, path string) (*outputTee, error) {
+	path, err := c.results.resolveLink(path)
 	if err != nil {
 		return nil, err
 	}

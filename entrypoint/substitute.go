@@ -11,13 +11,42 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"millrace/internal/formats/podflag"
 )
 
-// substituteResults substitutes results of earlier steps into the environment, the when expressions
+// A resultSubstituter replaces references to step results. As in Tekton, it stops at the first
+// field that refers to a result that was never written, for example by a skipped step. That field
+// and all later ones keep their references as text.
+type resultSubstituter struct {
+	marker          string           // the MARKER in $(MARKER=REFERENCE), the syntax for a reference to an earlier step's output
+	markedEnv       []string         // names of the environment variables that may contain such references
+	whenJSON        string           // the pieces of -when and -when_text, joined
+	whenExpressions []whenExpression // parsed from whenJSON; the step is skipped unless all are true
+
+	results          *resultStore
+	hitMissingResult bool
+}
+
+func (sub *resultSubstituter) addFlags(f podflag.Set) {
+	f.StringVar(&sub.marker, podflag.Marker, "",
+		"replace $(`MARKER`=step/result) in the command, its arguments, -when and each -env; add [*], [0] or [key] for a part of the result")
+	f.Func(podflag.Env, "`name` of an environment variable in which to substitute step results; may be repeated", repeatedFlag(&sub.markedEnv))
+	f.Func(podflag.When, "a `piece` of the step's when expressions, in JSON; may be repeated", func(piece string) error {
+		sub.whenJSON += piece
+		return nil
+	})
+	f.Func(podflag.WhenText, "like -when, for `text` inside a JSON string, which the entrypoint escapes", func(text string) error {
+		quoted, err := json.Marshal(text)
+		sub.whenJSON += strings.TrimSuffix(strings.TrimPrefix(string(quoted), `"`), `"`)
+		return err
+	})
+}
+
+// substitute puts the results of earlier steps into the environment, the when expressions
 // and the command, in that order. It reports whether the step should run.
-func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
-	sub := resultSubstituter{step: s}
-	for _, name := range s.markedEnv {
+func (sub *resultSubstituter) substitute(command *[]string) (shouldRun bool, err error) {
+	for _, name := range sub.markedEnv {
 		if err := sub.expandVariable(name); err != nil {
 			// Ignore the error if a when expression skips the step anyway.
 			if shouldRun, whenErr := sub.evaluateAllWhen(); whenErr == nil && !shouldRun {
@@ -29,25 +58,17 @@ func (s *stepRunner) substituteResults() (shouldRun bool, err error) {
 	if shouldRun, err := sub.evaluateAllWhen(); err != nil || !shouldRun {
 		return false, err
 	}
-	command, err := parseTemplates(s.command, s.marker)
+	templates, err := parseTemplates(*command, sub.marker)
 	if err != nil {
 		return false, err
 	}
-	s.command, err = sub.expandList(command)
+	*command, err = sub.expandList(templates)
 	return true, err
-}
-
-// A resultSubstituter replaces references to step results. As in Tekton, it stops at the first
-// field that refers to a result that was never written, for example by a skipped step. That field
-// and all later ones keep their references as text.
-type resultSubstituter struct {
-	step             *stepRunner
-	hitMissingResult bool
 }
 
 // expandVariable replaces the references to earlier steps' results in the named environment variable.
 func (sub *resultSubstituter) expandVariable(name string) error {
-	t, err := parseTemplate(os.Getenv(name), sub.step.marker)
+	t, err := parseTemplate(os.Getenv(name), sub.marker)
 	if err != nil || len(t) == 0 {
 		return err
 	}
@@ -89,7 +110,7 @@ func splitResultKey(ref string) (whole, key string) {
 }
 
 func (sub *resultSubstituter) evaluateAllWhen() (bool, error) {
-	for _, c := range sub.step.whenExpressions {
+	for _, c := range sub.whenExpressions {
 		if holds, err := sub.evaluateWhen(c); err != nil || !holds {
 			return false, err
 		}
@@ -152,7 +173,7 @@ func (sub *resultSubstituter) splitTextAndValues(t resultTemplate) ([]string, er
 	sub.stopIfResultMissing(t)
 	parts := []string{""}
 	for _, p := range t {
-		parts[len(parts)-1] += p.Text + sub.step.artifactText(p.Artifact)
+		parts[len(parts)-1] += p.Text + sub.results.artifactText(p.Artifact)
 		if p.Ref == "" {
 			continue
 		}
@@ -207,14 +228,13 @@ func parseArray(ref string, raw []byte) ([]string, error) {
 }
 
 func (sub *resultSubstituter) readResult(ref string) ([]byte, error) {
-	s := sub.step
 	whole, _ := splitResultKey(ref)
 	container, name, _ := strings.Cut(whole, "/")
-	dir, ok := s.stepResultsDir(container)
+	dir, ok := sub.results.layout.stepResultsDir(container)
 	if !ok {
 		return nil, fmt.Errorf("result %s: %w", whole, fs.ErrNotExist)
 	}
-	raw, _, err := s.readResultFile(filepath.Join(dir, name), 2)
+	raw, _, err := sub.results.readFile(filepath.Join(dir, name), 2)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf("result %s: %w; make the file readable by this step's user", whole, err)
 	}

@@ -26,8 +26,8 @@ type whenExpression struct {
 func validateResultRef(ref string) error {
 	container, rest, ok := strings.Cut(ref, "/")
 	result, _, _ := strings.Cut(rest, "[")
-	if !ok || strings.ContainsRune(container, '[') || container == "" || container == ".." || container == "." ||
-		result == "" || result == ".." || result == "." || strings.ContainsRune(result, '/') {
+	isContainer := isFileName(container) && !strings.ContainsRune(container, '[')
+	if !ok || !isContainer || !isFileName(result) {
 		return fmt.Errorf("%q: want the format STEP/RESULT", ref)
 	}
 	return nil

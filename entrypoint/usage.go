@@ -161,13 +161,13 @@ func measureUsage(c cgroup) (stop func() string) {
 	}
 }
 
-// startMeasuring is like measureUsage, but measures nothing outside a step.
-func (s *stepRunner) startMeasuring() (stop func() string) {
-	if s.cgroupRoot == "" || s.postFile == "" {
+// startMeasuring is like measureUsage, but measures nothing if cgroupRoot is empty.
+func (p *process) startMeasuring() (stop func() string) {
+	if p.cgroupRoot == "" {
 		return func() string { return "" }
 	}
 	membership, _ := os.ReadFile("/proc/self/cgroup")
-	c := findCgroup(s.cgroupRoot, string(membership))
+	c := findCgroup(p.cgroupRoot, string(membership))
 	c.unmountable = mayUnmount()
 	return measureUsage(c)
 }

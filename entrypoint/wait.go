@@ -8,6 +8,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/podflag"
 )
 
 // errEarlierStepFailed means that an earlier step failed or was skipped.
@@ -18,22 +20,34 @@ type waitInterruptedError struct{ signal syscall.Signal }
 
 func (e waitInterruptedError) Error() string { return "stopped while waiting: " + e.signal.String() }
 
-// waitUntilRunnable blocks until the step's wait files exist and all step containers have started.
-func (s *stepRunner) waitUntilRunnable(signals <-chan os.Signal) error {
-	if err := waitForFiles(s.waitFiles, s.waitFilesReady, signals); err != nil {
-		return err
-	}
-	allStarted := stepRunner{waitFiles: s.startedFiles()}
-	return waitForFiles(allStarted.waitFiles, allStarted.waitFilesReady, signals)
+// A fileWait waits for files that another container, the kubelet or the user creates.
+type fileWait struct {
+	files       []string
+	needContent bool // also wait until the files are not empty
+}
+
+func (w *fileWait) addFlags(f podflag.Set) {
+	f.Func(podflag.WaitFile, "comma-separated `files` to wait for", commaListFlag(&w.files))
+	f.BoolVar(&w.needContent, podflag.WaitFileContent, false, "also wait until each -wait_file is non-empty")
+}
+
+// wait blocks until all files exist. It fails if one appears with ".err" appended, or if a terminating signal arrives.
+func (w *fileWait) wait(signals <-chan os.Signal) error {
+	return waitForFiles(w.files, w.allReady, signals)
+}
+
+// awaitFiles is like fileWait.wait, for files that may be empty.
+func awaitFiles(signals <-chan os.Signal, files ...string) error {
+	return (&fileWait{files: files}).wait(signals)
 }
 
 // awaitPreviousStart blocks until the previous step's container has started, if there is one.
-func (s *stepRunner) awaitPreviousStart(signals <-chan os.Signal) error {
-	var previous stepRunner
-	if i := slices.Index(s.startedFiles(), s.runDirPath(startedFile)); i > 0 {
-		previous.waitFiles = s.startedFiles()[i-1 : i]
+func (l *stepLayout) awaitPreviousStart(signals <-chan os.Signal) error {
+	started := l.startedFiles()
+	if i := slices.Index(started, l.runDirPath(startedFile)); i > 0 {
+		return awaitFiles(signals, started[i-1])
 	}
-	return waitForFiles(previous.waitFiles, previous.waitFilesReady, signals)
+	return nil
 }
 
 // waitForFiles blocks until ready returns true or an error. It calls ready whenever the files may have
@@ -63,24 +77,24 @@ func waitForFiles(files []string, ready func() (bool, error), signals <-chan os.
 	}
 }
 
-// waitFilesReady reports whether all wait files exist. It returns errEarlierStepFailed if one
+// allReady reports whether all files exist. It returns errEarlierStepFailed if one
 // exists with ".err" appended.
-func (s *stepRunner) waitFilesReady() (bool, error) {
-	allReady := true
-	for _, file := range s.waitFiles {
-		exists, err := s.waitFileReady(file)
+func (w *fileWait) allReady() (bool, error) {
+	ready := true
+	for _, file := range w.files {
+		exists, err := w.isReady(file)
 		if err != nil {
 			return false, err
 		}
-		allReady = allReady && exists
+		ready = ready && exists
 	}
-	return allReady, nil
+	return ready, nil
 }
 
-func (s *stepRunner) waitFileReady(file string) (bool, error) {
+func (w *fileWait) isReady(file string) (bool, error) {
 	info, err := os.Stat(file) // follows symlinks, which downward API volumes use
 	switch {
-	case err == nil && (!s.waitForContent || info.Size() > 0):
+	case err == nil && (!w.needContent || info.Size() > 0):
 		return true, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return false, fmt.Errorf("waiting for the previous step: %w", err) // fail now, because this error would repeat forever

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/podflag"
 )
 
 // These limits keep the search for a changed file from slowing a task down. A failed task gets longer, because only a
@@ -22,14 +24,25 @@ const (
 
 var errTooManyFiles = errors.New("it has too many files to check")
 
-// checkWrites reports whether anything in the directories of -check_writes has changed since the pod's first command could start.
+// A writeChecker lets the last step report whether the task has changed a directory. A rerun uses that to decide which tasks it can skip.
+type writeChecker struct {
+	layout *stepLayout
+	dirs   []string // NAME=DIRECTORY
+}
+
+func (w *writeChecker) addFlags(f podflag.Set) {
+	f.Func(podflag.CheckWrites, "for the last step: report whether any step has changed a directory, as `NAME=DIRECTORY`; may be repeated",
+		repeatedFlag(&w.dirs))
+}
+
+// check reports whether anything in the directories of -check_writes has changed since the pod's first command could start.
 // Each line has a name and then "unchanged", "changed PATH" or "unknown REASON". It returns "" if an earlier step may still be running.
-func (s *stepRunner) checkWrites(exitCode int) string {
-	if len(s.checkedDirs) == 0 {
+func (w *writeChecker) check(exitCode int) string {
+	if len(w.dirs) == 0 {
 		return ""
 	}
 	search, failed := changeSearch{}, exitCode != 0
-	for i, started := range s.startedFiles() {
+	for i, started := range w.layout.startedFiles() {
 		info, err := os.Stat(started)
 		if err != nil {
 			return ""
@@ -37,8 +50,8 @@ func (s *stepRunner) checkWrites(exitCode int) string {
 		if info.ModTime().After(search.since) { // no command starts before the last container has
 			search.since = info.ModTime()
 		}
-		stepPassed, stepFailed := exists(s.stepPath(i, postFileName)), exists(s.stepPath(i, postFileName+".err"))
-		if !stepPassed && !stepFailed && started != s.runDirPath(startedFile) {
+		stepPassed, stepFailed := exists(w.layout.stepPath(i, postFileName)), exists(w.layout.stepPath(i, postFileName+".err"))
+		if !stepPassed && !stepFailed && started != w.layout.runDirPath(startedFile) {
 			return ""
 		}
 		failed = failed || stepFailed
@@ -46,8 +59,8 @@ func (s *stepRunner) checkWrites(exitCode int) string {
 	if search.deadline = time.Now().Add(time.Since(search.since) / successTimeDivisor); failed {
 		search.deadline = time.Now().Add(failureTimeLimit)
 	}
-	lines := make([]string, len(s.checkedDirs))
-	for i, checked := range s.checkedDirs {
+	lines := make([]string, len(w.dirs))
+	for i, checked := range w.dirs {
 		name, dir, _ := strings.Cut(checked, "=")
 		lines[i] = name + " " + search.describe(dir)
 	}
