@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"millrace/internal/formats/credfiles"
 	"millrace/internal/formats/podflag"
 )
 
@@ -72,8 +73,8 @@ func (c *credentialConfig) writeFiles() (credentialFiles, error) {
 			logf("cannot write %s to %s: %v", name, c.outputDir, err)
 		}
 	}
-	for _, name := range []string{".docker", ".gitconfig", ".git-credentials", ".ssh"} {
-		c.addMountedFiles(files, name)
+	for _, file := range credfiles.With(credfiles.CopiedToHome) {
+		c.addMountedFiles(files, file.Path)
 	}
 	return files, nil
 }

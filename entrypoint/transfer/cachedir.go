@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/credfiles"
 )
 
 // prepareCacheDir creates a cache's empty directory, except in a workspace, where steps may test whether it exists.
@@ -64,8 +65,8 @@ func checkSavable(job cachespec.Job) error {
 		return errors.New("the directory is empty; check that the steps write there, or use millrace cache clear")
 	}
 	dir := os.DirFS(filepath.Join(job.Volume, job.Path))
-	for _, login := range []string{".docker/config.json", ".git-credentials", ".ssh/id_*", ".netrc"} {
-		for _, pattern := range []string{login, "*/" + login} {
+	for _, login := range credfiles.With(credfiles.BlocksCache) {
+		for _, pattern := range []string{login.Path, "*/" + login.Path} {
 			if found, _ := fs.Glob(dir, pattern); len(found) > 0 {
 				return fmt.Errorf("it holds the login %s; cache a directory below the home directory", found[0])
 			}

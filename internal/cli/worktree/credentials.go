@@ -7,6 +7,8 @@ import (
 	"path"
 	"regexp"
 	"strings"
+
+	"millrace/internal/formats/credfiles"
 )
 
 // dataExtension matches the extension of a file that holds settings rather than code, or no extension.
@@ -16,8 +18,8 @@ var (
 	// credentialName matches the paths, in lower case, under which tools usually keep a login or a private key.
 	credentialName = regexp.MustCompile(`(^|/)(` + strings.Join([]string{
 		`\.env([._-][^/]*|rc)?`, `[^/]+\.env`, `\.dev\.vars`, `\.?(secrets?|credentials?)` + dataExtension, `\.secrets?/.*`,
-		`[._]netrc`, `\.(npmrc|yarnrc\.yml|pypirc|pgpass|my\.cnf|htpasswd|git-credentials|dockercfg|dockerconfigjson|s3cfg|boto|vault-token|token)`,
-		`\.(ssh|aws|azure|gnupg|kube)/.*`, `\.docker/config\.json`, `([^/]*\.)?kubeconfig(\.[^/]*)?`, `id_(rsa|dsa|ecdsa|ed25519)(_[^./]*)?`,
+		credfiles.Expression(credfiles.NotUploaded),
+		`([^/]*\.)?kubeconfig(\.[^/]*)?`, `id_(rsa|dsa|ecdsa|ed25519)(_[^./]*)?`,
 		`[^/]*\.(p12|pfx|jks|keystore|kdbx|ppk|keytab|tfvars(\.json)?|tfstate(\.backup)?)`, `master\.key`,
 	}, "|") + `)$`)
 	// suspectName matches the names that suggest a credential only if the user also has an ignore rule for the file.

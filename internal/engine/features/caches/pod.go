@@ -21,6 +21,7 @@ import (
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/formats/buildcache"
 	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/credfiles"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/podflag"
 )
@@ -245,7 +246,7 @@ func (p *placer) inRegistryWorkspace(dir string) bool {
 
 // mountsAround returns the innermost mount of any step that holds dir, and whether a step mounts a Secret in dir.
 func (p *placer) mountsAround(dir string) (innermost corev1.VolumeMount, hasSecret bool) {
-	hasSecret = slices.Contains([]string{".docker", ".ssh"}, path.Base(dir)) // the entrypoint copies logins there
+	hasSecret = credfiles.IsCopiedDir(path.Base(dir))
 	for _, step := range p.Steps {
 		for _, m := range step.VolumeMounts {
 			m.MountPath = validation.InContainer(m.MountPath)

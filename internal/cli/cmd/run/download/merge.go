@@ -20,6 +20,7 @@ import (
 	"millrace/internal/cli/terminal"
 	"millrace/internal/cli/worktree"
 	"millrace/internal/files/uploads"
+	"millrace/internal/formats/credfiles"
 )
 
 // This file holds the only code that changes the user's files. For each received file, it compares three versions: the one
@@ -32,7 +33,7 @@ import (
 // It never follows a symlink, removes a directory that holds files, or writes into an existing file.
 
 // credentialFile matches the files with secrets that the entrypoint writes to a step's HOME, which may be in a workspace.
-var credentialFile = regexp.MustCompile(`(^|/)(\.git-credentials|\.docker/config\.json|\.ssh/id_[^/]+)$`)
+var credentialFile = regexp.MustCompile(`(^|/)(` + credfiles.Expression(credfiles.NotDownloaded) + `)$`)
 
 // A history holds what this command knows about local files, by absolute path.
 type history struct {
