@@ -19,6 +19,7 @@ import (
 
 	"millrace/internal/files/layers"
 	"millrace/internal/formats/cachespec"
+	"millrace/internal/formats/podflag"
 	"millrace/test/util/filetest"
 	"millrace/test/util/require"
 )
@@ -180,7 +181,7 @@ func TestOthersNeverTakeAHalfRestoredDirectoryForACache(t *testing.T) {
 		err := transfer{}.prepareCacheDir(t.Context(), p.job)
 		require.Equal(t, fmt.Sprint(err, time.Since(start) >= time.Second), fmt.Sprint(errOccupied, true))
 	})
-	t.Setenv(cachespec.FlagsVariable, `["-retry=true"]`)
+	t.Setenv(podflag.TransferFlagsVariable, `["-retry=true"]`)
 	require.Equal(t, p.do(t, "restore").Hit, true)
 	require.Equal(t, filetest.Shell(t, p.files(), "ls"), "lib\n")
 }

@@ -125,8 +125,8 @@ func run(ctx context.Context, args []string) (message string, _ error) {
 	flags.BoolVar(&onRootMismatch, podflag.TransferOnRootMismatch, false, "the pod's fsGroupChangePolicy is OnRootMismatch")
 	connect := addRepositoryFlags(flags)
 	var more []string
-	if err := json.Unmarshal([]byte(cmp.Or(os.Getenv(cachespec.FlagsVariable), "[]")), &more); err != nil {
-		return "", fmt.Errorf("%s: %w", cachespec.FlagsVariable, err)
+	if err := json.Unmarshal([]byte(cmp.Or(os.Getenv(podflag.TransferFlagsVariable), "[]")), &more); err != nil {
+		return "", fmt.Errorf("%s: %w", podflag.TransferFlagsVariable, err)
 	}
 	if err := flags.Parse(slices.Concat(more, args)); err != nil {
 		return "", err

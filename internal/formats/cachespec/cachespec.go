@@ -14,10 +14,6 @@ const (
 	MaxSilence = 15 * time.Second // of the registry
 )
 
-// FlagsVariable holds more flags for the transfer program, as a JSON list. The program of release 0.6, which --entrypoint-image
-// may still name, would reject them as arguments.
-const FlagsVariable = "MILLRACE_TRANSFER_FLAGS"
-
 // TimeLimit returns how long a task with this timeout may take to restore its caches, and again to save them.
 func TimeLimit(timeout time.Duration) time.Duration { return cmp.Or(timeout, time.Hour) / 4 }
 

@@ -32,3 +32,7 @@ const (
 	TransferRetry     = "-retry"
 	TransferEarly     = "-early"
 )
+
+// TransferFlagsVariable names an environment variable with more flags for transfer, as a JSON list. It carries [TransferMask], whose values
+// can be secrets. Every user of a node can read a process's arguments, but not its environment.
+const TransferFlagsVariable = "MILLRACE_TRANSFER_FLAGS"

@@ -93,17 +93,23 @@ func (p *placer) addContainers(scan func(*pod.Draft) pod.StepAddition) {
 	restore.VolumeMounts = append(restore.VolumeMounts, p.mounts...)
 	p.mountSources(&restore)
 	save := transfer.AfterSteps(&p.Draft, restore)
-	flags := []string{podflag.TransferMaxSilence + "=" + cachespec.MaxSilence.String(), podflag.TransferTimeLimit + "=" + cachespec.TimeLimit(p.Timeout).String()}
-	restore.Env = append(restore.Env, flagsVariable(append(flags, podflag.TransferRetry+"="+strconv.FormatBool(layout.Attempt(p.Run) > 0))))
+	limits := []string{podflag.TransferMaxSilence, cachespec.MaxSilence.String(), podflag.TransferTimeLimit, cachespec.TimeLimit(p.Timeout).String()}
+	restore.Args, save.Args = slices.Concat(restore.Args, limits), slices.Concat(save.Args, limits)
+	if layout.Attempt(p.Run) > 0 {
+		restore.Args = append(restore.Args, podflag.TransferRetry)
+	}
 
 	var secrets pod.StepAddition
 	if scan != nil && slices.ContainsFunc(p.uses, func(use buildcache.Use) bool { return !use.ReadOnly }) {
 		secrets = scan(&p.Draft)
 	}
-	save.Env = slices.Concat(save.Env, secrets.Env, []corev1.EnvVar{flagsVariable(append(flags, secrets.Flags...))})
+	save.Env = slices.Concat(save.Env, secrets.Env)
+	if len(secrets.Flags) > 0 {
+		save.Env = append(save.Env, corev1.EnvVar{Name: podflag.TransferFlagsVariable, Value: pod.EscapeDollars(string(pod.EncodeJSON(secrets.Flags)))})
+	}
 	save.EnvFrom, save.VolumeMounts = secrets.EnvFrom, append(save.VolumeMounts, secrets.Mounts...)
 
-	restoreArgs := slices.Concat(restore.Args, []string{podflag.TransferAuthor, p.Run.Name, "restore"}) // only release 0.6 uses the author
+	restoreArgs := slices.Concat(restore.Args, []string{"restore"})
 	saveArgs := slices.Concat(save.Args, []string{"save"})
 	args := func(created *corev1.Pod) (_, _ []string) {
 		first := []string{podflag.TransferCaches, pod.EscapeDollars(string(pod.EncodeJSON(withStatesOf(created, p.uses))))}
@@ -149,10 +155,6 @@ func checkParams(d *pod.Draft, c cache) error {
 		}
 	}
 	return nil
-}
-
-func flagsVariable(flags []string) corev1.EnvVar {
-	return corev1.EnvVar{Name: cachespec.FlagsVariable, Value: pod.EscapeDollars(string(pod.EncodeJSON(flags)))}
 }
 
 // A placer finds or adds the volume of each cache.
