@@ -26,7 +26,8 @@ func decodeBase64(text string) string {
 }
 
 func isText(data string) bool {
-	return data != "" && utf8.ValidString(data) && !strings.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) })
+	isUnprintable := func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) }
+	return data != "" && utf8.ValidString(data) && !strings.ContainsFunc(data, isUnprintable)
 }
 
 func jsonDecoder(text string) *jsontext.Decoder {
@@ -44,8 +45,9 @@ func decodeYAMLBlock(text string) string {
 	var block strings.Builder
 	for line := range strings.Lines(text) {
 		content, indented := strings.CutPrefix(line, indent)
+		isInBlock := indent != "" && (indented || line == "\n")
 		// Stopping at the next block's header keeps the blocks of a text from overlapping.
-		if indent == "" || !indented && line != "\n" || strings.ContainsAny(line[len(strings.TrimRight(line, whitespace+"|>-+={[")):], "|>") {
+		if !isInBlock || isBlockHeader(line) {
 			break
 		}
 		block.WriteString(content)
@@ -77,4 +79,10 @@ func withUnescaped(texts []string) (all []string) {
 		}
 	}
 	return all
+}
+
+// isBlockHeader reports whether a line of YAML ends with the | or > that starts a block scalar.
+func isBlockHeader(line string) bool {
+	indicators := line[len(strings.TrimRight(line, whitespace+"|>-+={[")):]
+	return strings.ContainsAny(indicators, "|>")
 }

@@ -60,7 +60,7 @@ func decorationAt(text []byte) (size int, complete bool) {
 		return 0, true
 	}
 	for size = 2; size < min(len(text), maxSequenceBytes); size++ {
-		if c := text[size]; 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' {
+		if c := text[size]; isASCIILetter(rune(c)) {
 			return size + 1, true
 		} else if (c < '0' || c > ';') && c != '?' {
 			return 0, true

@@ -11,7 +11,10 @@ const minTokenBytes = 16
 // isToken reports whether the user of a login looks generated. A user without a password is more likely to be a token.
 func (f credentialFinder) isToken(user string, withoutPassword bool) bool {
 	long, words := len(user) >= minTokenBytes, f.userName.MatchString(user)
-	return long && !words || withoutPassword && (long || !words)
+	if withoutPassword {
+		return long || !words
+	}
+	return long && !words
 }
 
 // tokensIn returns the words that look generated, such as the items of a list of keys or the end of a webhook's URL.

@@ -180,7 +180,13 @@ func encodedForms(text string) []string {
 }
 
 func isAlphanumeric(r rune) bool {
-	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
+	return isASCIILetter(r) || '0' <= r && r <= '9'
+}
+
+func isASCIILetter(r rune) bool {
+	isLower := 'a' <= r && r <= 'z'
+	isUpper := 'A' <= r && r <= 'Z'
+	return isLower || isUpper
 }
 
 func percentEncode(text, kept, digits string) string {

@@ -52,13 +52,14 @@ var wordsFile string
 // isCommonWord reports whether text is a word that logs print for other reasons, and none of its names says that it is a password.
 func (f publicFinder) isCommonWord(text string, names ...string) bool {
 	const maxBytes = 16
-	if f.disabled || len(text) < minPatternBytes || len(text) > maxBytes || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
+	hasWordLength := minPatternBytes <= len(text) && len(text) <= maxBytes
+	if f.disabled || !hasWordLength || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
 		return false
 	}
 	lower := strings.ToLower(text)
 	_, isListed := slices.BinarySearch(f.commonWords(), lower)
-	return isListed && (text[1:] == lower[1:] || text == strings.ToUpper(text)) &&
-		!slices.ContainsFunc(names, func(name string) bool { return f.passwordKey.MatchString(path.Base(name)) })
+	hasUsualCase := text[1:] == lower[1:] || text == strings.ToUpper(text)
+	return isListed && hasUsualCase && !slices.ContainsFunc(names, func(name string) bool { return f.passwordKey.MatchString(path.Base(name)) })
 }
 
 // isPublicValue reports whether text is a user, a host or a similar name, and key says so.
@@ -91,7 +92,8 @@ func (f publicFinder) secretLines(value string) (lines []string, hasPublic bool)
 		if isArmor {
 			inPublicBlock = public && strings.HasPrefix(line, "-----BEGIN ")
 		}
-		isPublic := public || inPublicBlock && !strings.ContainsAny(line, " :-_") || isText && f.isPublicLine(line, inFile)
+		isPublicPEM := public || inPublicBlock && !strings.ContainsAny(line, " :-_")
+		isPublic := isPublicPEM || isText && f.isPublicLine(line, inFile)
 		if isPublic && !f.disabled {
 			hasPublic = true
 		} else if isMaskable(line) {

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"millrace/internal/base/collect"
 )
 
 // serveScans answers each request with the reason why its files must not be saved, or with "". A request is a JSON array of a directory
@@ -156,7 +158,7 @@ func readInChunks(file *os.File, buffer []byte, use func(text []byte, offset int
 // a wrong match hides a few bytes. Here it would keep a cache from ever being saved, because libraries have keys in their test data.
 func patternsInFiles(patterns []string, value string, lines []string, plain bool) []string {
 	trimmed, short := strings.Trim(value, whitespace), len(value) <= maxShortValueBytes
-	lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line != trimmed && !looksGenerated(line) })
+	lines = collect.Filter(lines, func(line string) bool { return line == trimmed || looksGenerated(line) })
 	isBinary := len(value) > maxEncodedValueBytes || !utf8.ValidString(value)
 	for _, text := range withWhole(lines, trimmed) {
 		for _, form := range formsOf(text, short && !plain, plain || isBinary) {

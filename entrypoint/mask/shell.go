@@ -189,7 +189,9 @@ func appendTraces(forms, words []string, quote func(word string) string) []strin
 }
 
 func (l locale) bashWord(word string) string {
-	if strings.ContainsAny(word, bashSpecial) || word[0] == '#' || word[0] == '~' || strings.Contains(word, "=~") || strings.Contains(word, ":~") {
+	startsComment := word[0] == '#'
+	expandsTilde := word[0] == '~' || strings.Contains(word, "=~") || strings.Contains(word, ":~")
+	if strings.ContainsAny(word, bashSpecial) || startsComment || expandsTilde {
 		return "'" + bashQuoted(word) + "'"
 	}
 	if escaped := l.escape(word, bashANSIC); escaped != word {

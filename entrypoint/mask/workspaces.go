@@ -143,11 +143,15 @@ type fileSearch struct {
 	size            int
 }
 
+func hasChangedSince(file string, since time.Time) bool {
+	var stat unix.Stat_t
+	return unix.Lstat(file, &stat) == nil && !time.Unix(stat.Ctim.Unix()).Before(since)
+}
+
 // searchMount skips what it cannot read, because the step has the same user.
 func (s *fileSearch) searchMount(m mount, since time.Time) {
 	_ = filepath.WalkDir(m.dir, func(name string, entry fs.DirEntry, err error) error {
-		var stat unix.Stat_t
-		if err != nil || !entry.Type().IsRegular() || unix.Lstat(name, &stat) != nil || time.Unix(stat.Ctim.Unix()).Before(since) {
+		if err != nil || !entry.Type().IsRegular() || !hasChangedSince(name, since) {
 			return nil
 		}
 		if file, err := openRegular(name); err == nil {
@@ -199,7 +203,8 @@ func (s *fileSearch) spansIn(file *os.File) (spans []span) {
 		for start, end := range s.matcher.matches(text) {
 			next := span{offset + int64(start), offset + int64(end)}
 			isAdjacent := open.end >= next.start || open.end >= offset && strings.Trim(string(text[open.end-offset:start]), whitespace) == ""
-			if next.end > open.end && (open.end == 0 || !isAdjacent || next.end-open.start > maxSecretBytes) {
+			extendsOpenSpan := open.end != 0 && isAdjacent && next.end-open.start <= maxSecretBytes
+			if next.end > open.end && !extendsOpenSpan {
 				closeSpan()
 				open = next
 			}

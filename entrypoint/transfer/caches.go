@@ -161,8 +161,11 @@ func (t transfer) saveCaches(ctx context.Context) (string, error) {
 			t.noteOutcome(&before.Report, start, problem, oldSources)
 			return before.Report, nil
 		}
-		isSpoiled := failed && (before.Report.Full || ctx.Err() != nil || !buildtools.SurvivesFailure(job.Name, job.Chosen))
-		if err == nil && (isSpoiled || job.ReadOnly || !before.Usable || job.Chosen && !hasFiles(c.Dir)) { // a task need not run the tool
+		wasInterrupted := before.Report.Full || ctx.Err() != nil
+		mayBeCorrupt := failed && (wasInterrupted || !buildtools.SurvivesFailure(job.Name, job.Chosen))
+		maySave := before.Usable && !job.ReadOnly && !mayBeCorrupt
+		isUnusedByTool := func() bool { return job.Chosen && !hasFiles(c.Dir) } // a task need not run the tool
+		if err == nil && (!maySave || isUnusedByTool()) {
 			return before.Report, nil
 		}
 		var saved layers.CacheState

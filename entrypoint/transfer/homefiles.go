@@ -83,6 +83,7 @@ func (t transfer) credentialTest(i int) func() (func(name string) bool, error) {
 // ssh's backup, or the temporary file of docker or the entrypoint.
 func isVersionOf(name, original string) bool {
 	suffix, found := strings.CutPrefix(name, original)
-	return found && (suffix == ".lock" || suffix == ".old" || suffix == "" || original == "config.json" && strings.Trim(suffix, "0123456789") == "") ||
-		strings.HasPrefix(name, ".credential-")
+	isDockerTempFile := original == "config.json" && strings.Trim(suffix, "0123456789") == ""
+	hasKnownSuffix := isDockerTempFile || slices.Contains([]string{"", ".lock", ".old"}, suffix)
+	return found && hasKnownSuffix || strings.HasPrefix(name, ".credential-")
 }

@@ -68,7 +68,8 @@ func (t transfer) restoreCaches(ctx context.Context) (string, error) {
 func (t transfer) updateCache(ctx context.Context, job cachespec.Job) (cachespec.Report, error) {
 	start, c, digest := time.Now(), t.cache(job), job.StoredFor(runtime.GOARCH).Digest
 	result, err := readRestored(c, job)
-	if err == nil && result.Report.Hit && digest != "" && t.oldSources == nil {
+	wasRestored := err == nil && result.Report.Hit
+	if wasRestored && digest != "" && t.oldSources == nil {
 		changed := digest != result.State.Digest
 		if result.State, err = t.repository.Impatient().UpdateCache(ctx, result.State, digest, c); err == nil && changed {
 			err = buildtools.Sweep(job.Name, c.Dir, job.Chosen)

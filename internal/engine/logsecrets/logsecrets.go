@@ -56,5 +56,6 @@ func hasSecrets(run *crds.TaskRun, p *corev1.Pod) bool {
 	hasEarlier := len(secretmarks.Parse(run.Annotations[crds.AnnotationSecretMarks]).Find(run.Spec)) > 0 || run.Annotations[crds.AnnotationSecretFiles] != ""
 	hasVariables := slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), pod.HasSecretVariables)
 	registers := slices.ContainsFunc(run.Status.TaskSpec.Steps, pod.RegistersSecrets)
-	return hasVolume || hasEarlier || registers || hasVariables
+	isGivenSecrets := hasVolume || hasVariables || hasEarlier
+	return isGivenSecrets || registers
 }

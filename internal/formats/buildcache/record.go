@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/formats/cachespec"
 )
 
@@ -213,7 +214,7 @@ func Changes(record *crds.ResolutionRequest, saved []Entry, now time.Time) (map[
 	}
 	valid := validEntries(record, now)
 	// A task that started before its cache was cleared or expired must not overwrite what another task has saved since.
-	saved = slices.DeleteFunc(slices.Clone(saved), func(e Entry) bool { return !e.isCurrent(record, now) })
+	saved = collect.Filter(saved, func(e Entry) bool { return e.isCurrent(record, now) })
 	maps.DeleteFunc(valid, func(_ string, old Entry) bool {
 		return slices.ContainsFunc(saved, func(e Entry) bool { return e.replaces(old) })
 	})

@@ -98,10 +98,12 @@ func removeFiles(dir string, unsafe func(file string) bool) error {
 		switch {
 		case file == dir && errors.Is(err, fs.ErrNotExist):
 			return nil
-		case err == nil && !entry.IsDir() && (!entry.Type().IsRegular() || unsafe(file)):
+		case err != nil, entry.IsDir():
+			return err
+		case !entry.Type().IsRegular(), unsafe(file):
 			return os.Remove(file) //nolint:gosec // no step runs during a sweep
 		default:
-			return err
+			return nil
 		}
 	})
 }

@@ -86,7 +86,9 @@ type Report struct {
 
 // Unused reports whether the task went without the cache. No container has then reported on it.
 func (r Report) Unused() bool {
-	return r.Warning != "" && r.Arch == "" && r.Seconds == 0 && !r.Hit && r.Digest == ""
+	containerRan := r.Arch != "" || r.Seconds != 0
+	movedFiles := r.Hit || r.Digest != ""
+	return r.Warning != "" && !containerRan && !movedFiles
 }
 
 // Warn adds a warning, unless it is empty.

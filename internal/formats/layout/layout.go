@@ -151,7 +151,9 @@ func FindStepResult(steps []crds.Step, reference string) (StepResult, bool) {
 			continue
 		}
 		for _, declared := range steps[i].Results {
-			if selector, ok := strings.CutPrefix(rest, declared.Name); ok && (selector == "" || selector[0] == '[' || selector[0] == '.') {
+			selector, ok := strings.CutPrefix(rest, declared.Name)
+			nameEnds := selector == "" || selector[0] == '[' || selector[0] == '.'
+			if ok && nameEnds {
 				return StepResult{container, declared.Name, normalizeSelector(selector)}, true
 			}
 		}

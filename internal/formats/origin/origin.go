@@ -130,7 +130,9 @@ func IsCopy(run metav1.Object) bool {
 func IsRepeat(run metav1.Object) bool {
 	annotations := run.GetAnnotations()
 	event := annotations[pac.EventType]
-	return IsCopy(run) || isComment(event) && event != "ok-to-test-comment" || isPush(event) && isCheckRerun(annotations)
+	repeatedByComment := isComment(event) && event != "ok-to-test-comment"
+	repeatedByCheck := isPush(event) && isCheckRerun(annotations)
+	return IsCopy(run) || repeatedByComment || repeatedByCheck
 }
 
 // Trigger returns EVENTLISTENER/TRIGGER for a run of Tekton Triggers, or "".

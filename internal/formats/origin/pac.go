@@ -22,6 +22,7 @@ func fromPAC(annotations map[string]string) Origin {
 	if isBitbucketCloudPush(annotations) {
 		number = ""
 	}
+	looksLikePush := sameRef && sameRepository(annotations) && mayBePush(event)
 	o := Origin{Source: pushed, Creator: PAC}
 	switch {
 	case annotations[pac.Repository] == "":
@@ -30,7 +31,7 @@ func fromPAC(annotations map[string]string) Origin {
 		o = unknown(PAC, "an incoming webhook can build any commit; if this one builds its branch, "+setBranch)
 		o.Target = pushed.Name
 	case event == pac.Incoming && sameRef:
-	case number != "" && (!sameRef || !sameRepository(annotations) || !mayBePush(event)):
+	case number != "" && !looksLikePush:
 		o.Source = Source{Kind: PullRequest, Name: limited(number) + " (" + fromRef(source).Name + ")", Target: pushed.Name}
 	case !sameRef, event != "" && !mayBePush(event):
 		o = unknown(PAC, "the event of Pipelines-as-Code is neither a push nor a pull request")

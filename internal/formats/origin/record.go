@@ -14,7 +14,8 @@ import (
 func Parent(kind string, run metav1.Object) *metav1.OwnerReference {
 	owner := metav1.GetControllerOfNoCopy(run)
 	// A pull request's YAML can name any owner. A real nested run lacks this label; see pac.Hide.
-	if owner == nil || owner.Kind != crds.KindPipelineRun || kind == crds.KindPipelineRun && run.GetLabels()[pac.Repository] != "" {
+	mayBeForged := kind == crds.KindPipelineRun && run.GetLabels()[pac.Repository] != ""
+	if owner == nil || owner.Kind != crds.KindPipelineRun || mayBeForged {
 		return nil
 	}
 	return owner
@@ -91,11 +92,12 @@ func (o Origin) LimitCopy(copied *metav1.ObjectMeta) {
 	}
 	own := Of(copied, nil)
 	named := o.Kind == Branch || o.Kind == Tag || o.Kind == PullRequest
+	mayBeDefault := o.Creator != PAC && o.Project == declaredProject(copied) && o.Untrusted == ""
 	switch {
 	case own.Untrusted != "", own.SameTrust(o):
 	case own.Kind == Unnamed && o == fromBranchName(User, "main"):
 		// Release 0.7.0 stored this origin for every run that named no branch. If it is the namespace's default, the copy gets it too.
-	case own.Kind == Unnamed && named && o.Creator != PAC && o.Project == declaredProject(copied) && o.Untrusted == "":
+	case own.Kind == Unnamed && named && mayBeDefault:
 		// The original had the namespace's default.
 		metav1.SetMetaDataAnnotation(copied, crds.AnnotationCacheBranch, o.ref())
 	default:

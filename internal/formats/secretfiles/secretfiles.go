@@ -43,7 +43,8 @@ func parse(word string) (l Location, ok bool) {
 	if err == nil {
 		l.Path, err = url.QueryUnescape(l.Path)
 	}
-	return l, err == nil && l.Offset >= 0 && l.Length > 0 && l.Offset+l.Length > 0
+	isValidRange := l.Offset >= 0 && l.Length > 0 && l.Offset+l.Length > 0 // the sum may overflow
+	return l, err == nil && isValidRange
 }
 
 // Locations returns those in a list.

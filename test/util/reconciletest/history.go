@@ -64,7 +64,8 @@ func (s *Server) replay(r *Request) ([]byte, error) {
 	var body bytes.Buffer
 	for _, e := range append(slices.Clip(s.history), event{Type: watch.Bookmark, Object: bookmark}) {
 		selected := (name == "" || e.Object.GetName() == name) && selector.Matches(labels.Set(e.Object.GetLabels()))
-		if e.Type == watch.Bookmark || e.version > since && e.Object.GetKind() == r.Kind && selected {
+		isWatched := e.version > since && e.Object.GetKind() == r.Kind && selected
+		if e.Type == watch.Bookmark || isWatched {
 			if err := json.NewEncoder(&body).Encode(e); err != nil {
 				return nil, err
 			}

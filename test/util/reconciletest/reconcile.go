@@ -129,8 +129,9 @@ func (c *Cluster) reportRequest(r *Request) {
 	if r.Err != nil {
 		line += " fails: " + r.Err.Error()
 	}
-	read := (r.Verb == "get" || r.Verb == "list" || r.Verb == "watch") && (r.Err == nil || apierrors.IsNotFound(r.Err))
-	ownWrite := r.Verb == "patch" && r.Kind == c.Kind && r.Err == nil && decode(r.Body).Object["spec"] == nil
+	read := slices.Contains([]string{"get", "list", "watch"}, r.Verb) && (r.Err == nil || apierrors.IsNotFound(r.Err))
+	patchedRun := r.Verb == "patch" && r.Kind == c.Kind && r.Err == nil
+	ownWrite := patchedRun && decode(r.Body).Object["spec"] == nil
 	failsAgain := r.Err != nil && slices.Contains(c.output, line+"\n")
 	if read || ownWrite || failsAgain {
 		c.Showf("requests", "%s", line)

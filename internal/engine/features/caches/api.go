@@ -89,7 +89,8 @@ var errNoProject = errors.New("its files could be those of another git repositor
 // lacksBranch tells a mistake in the annotations from a run that is meant only to restore.
 func lacksBranch(from origin.Origin, annotations map[string]string) bool {
 	branch, named := annotations[crds.AnnotationCacheBranch]
-	return from.Kind == origin.Unknown && from.Creator != origin.PAC && (branch != "" || !named && from.Creator == origin.Triggers)
+	shouldHaveBranch := branch != "" || !named && from.Creator == origin.Triggers
+	return from.Kind == origin.Unknown && from.Creator != origin.PAC && shouldHaveBranch
 }
 
 // readRecord returns an empty record if there is none, and with an error.

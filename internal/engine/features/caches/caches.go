@@ -136,8 +136,9 @@ func reviseCreation(pl *planner.Planner, p planner.Plan) planner.Plan {
 // dropCaches makes the next plan try a pod without caches, if their containers and volumes could be why a pod was rejected.
 // A later reconcile tries them again.
 func dropCaches(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
-	if !status.HasContainer(rejected, layout.SaveContainer) || rejection.WebhookAway(err) || planner.IsOutage(err) ||
-		!planner.IsQuotaExceeded(err) && !planner.MayRejectImageVolume(err) && !apierrors.IsRequestEntityTooLargeError(err) {
+	isTemporary := rejection.WebhookAway(err) || planner.IsOutage(err)
+	mayBeAboutContent := planner.IsQuotaExceeded(err) || planner.MayRejectImageVolume(err) || apierrors.IsRequestEntityTooLargeError(err)
+	if !status.HasContainer(rejected, layout.SaveContainer) || isTemporary || !mayBeAboutContent {
 		return false
 	}
 	problem := fmt.Errorf("the API server rejects the pod with the containers %s and %s; set their resources in default-container-resource-requirements, "+

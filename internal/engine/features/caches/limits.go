@@ -2,10 +2,10 @@ package caches
 
 import (
 	"cmp"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/layout"
 )
@@ -31,7 +31,7 @@ func (p *placer) limitCaches() {
 	}
 	// partOf divides a limit among the caches whose mounts match.
 	partOf := func(limit int64, matches func(corev1.VolumeMount) bool) int64 {
-		return limit / int64(len(slices.DeleteFunc(slices.Clone(p.mounts), func(m corev1.VolumeMount) bool { return !matches(m) })))
+		return limit / int64(collect.Count(p.mounts, matches))
 	}
 	for i, mount := range p.mounts {
 		limit := storage

@@ -215,7 +215,8 @@ func (p *placer) addVolume(id, dir string) corev1.VolumeMount {
 
 // keepDirectory gives the steps an empty directory for a valid cache that cannot be used, because they may rely on it.
 func (p *placer) keepDirectory(c cache, dir string) {
-	if c.Dropped == "" && !c.KeepDir || c.Chosen || cachespec.CheckDir(dir) != nil {
+	isValid := c.Dropped != "" || c.KeepDir
+	if !isValid || c.Chosen || cachespec.CheckDir(dir) != nil {
 		return
 	}
 	if mount, _ := p.mountsAround(dir); mount.Name == "" && !c.NoVolume {

@@ -71,15 +71,16 @@ func saveWait(pod *corev1.Pod, timeout time.Duration, now time.Time) time.Durati
 // savesAfterFailure reports whether a cache is worth keeping although a step has failed. Each step must have exited by itself, or have been skipped.
 func savesAfterFailure(pod *corev1.Pod, use buildcache.Use) bool {
 	const signalled = 128 // the lowest exit code of a command that was killed
-	wasCutShort := func(s corev1.ContainerStatus) bool {
+	wasInterrupted := func(s corev1.ContainerStatus) bool {
 		t := s.State.Terminated
 		if !layout.IsStep(s.Name) || t == nil {
 			return false
 		}
 		reason := status.InternalEntry(t.Message, "Reason")
-		return t.ExitCode >= signalled || t.Reason == "OOMKilled" || reason != "" && reason != "Skipped"
+		wasKilled := t.ExitCode >= signalled || t.Reason == "OOMKilled"
+		return wasKilled || reason != "" && reason != "Skipped"
 	}
-	isOrdinary := status.AllStepsTerminated(pod) && !status.IsPodBeingStopped(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, wasCutShort)
+	isOrdinary := status.AllStepsTerminated(pod) && !status.IsPodBeingStopped(pod) && !slices.ContainsFunc(pod.Status.ContainerStatuses, wasInterrupted)
 	return isOrdinary && !use.ReadOnly && buildtools.SurvivesFailure(use.Name, use.Chosen)
 }
 
@@ -95,7 +96,9 @@ func blameCache(pod *corev1.Pod, use buildcache.Use, r *cachespec.Report, now ti
 	if !use.Shared && isUnexpected(limit, use) { // the restore did not know this limit
 		r.Percent = max(r.Percent, int(100*use.Found(*r).Size/limit))
 	}
-	r.Full = r.Percent > 0 && (r.Full || evictedForStorage(pod) && (use.Limit > 0 || limit > 0) && !use.Shared)
+	countsTowardLimit := !use.Shared && (use.Limit > 0 || limit > 0)
+	ranOutOfSpace := r.Full || countsTowardLimit && evictedForStorage(pod)
+	r.Full = r.Percent > 0 && ranOutOfSpace
 	switch {
 	case r.Full:
 		r.Warn(fmt.Sprintf("the volume ran out of space, and the restored files took %d%% of it; raise the limit, and run millrace cache clear %s",

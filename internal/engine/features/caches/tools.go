@@ -37,7 +37,8 @@ func (p *placer) configureTools() {
 	for _, step := range p.Steps {
 		own := slices.Clone(flags)
 		for _, m := range step.VolumeMounts {
-			if chosen && p.Volume(m.Name).EmptyDir == nil && !m.ReadOnly && !pod.IsAlwaysReadOnly(m.Name, p.Volumes) {
+			isWritable := !m.ReadOnly && !pod.IsAlwaysReadOnly(m.Name, p.Volumes)
+			if chosen && isWritable && p.Volume(m.Name).EmptyDir == nil {
 				own = append(own, podflag.LastingDir, pod.EscapeDollars(validation.InContainer(m.MountPath)))
 			}
 		}

@@ -111,7 +111,8 @@ func failedContainer(pod *corev1.Pod) string {
 	for i := range pod.Spec.Containers {
 		name := pod.Spec.Containers[i].Name
 		state := status.ContainerStatus(pod, name).State
-		if layout.IsStep(name) && (crds.StepFailed(state.Terminated) || state.Running != nil && !status.StepsAreBlocked(pod)) {
+		isExecuting := state.Running != nil && !status.StepsAreBlocked(pod)
+		if layout.IsStep(name) && (crds.StepFailed(state.Terminated) || isExecuting) {
 			return name
 		}
 	}
@@ -123,7 +124,8 @@ func crashedSidecar(pod *corev1.Pod) string {
 	const exitOnSIGTERM = 128 + 15
 	for _, c := range pod.Status.ContainerStatuses {
 		exit := c.State.Terminated
-		if strings.HasPrefix(c.Name, layout.SidecarPrefix) && exit != nil && exit.ExitCode != 0 && exit.ExitCode != exitOnSIGTERM {
+		crashed := exit != nil && exit.ExitCode != 0 && exit.ExitCode != exitOnSIGTERM
+		if crashed && strings.HasPrefix(c.Name, layout.SidecarPrefix) {
 			return c.Name
 		}
 	}

@@ -35,7 +35,8 @@ func withRoomForFilter(d *pod.Draft, r corev1.ResourceRequirements) corev1.Resou
 	limit := r.Limits.Memory().Value()
 	raised := resource.NewQuantity(limit+filterBytes, resource.BinarySI)
 	_, retriesWithMore := d.Run.Annotations[crds.AnnotationRetryMemory] // that feature owns the limit
-	if limit == 0 || limit > smallLimitBytes || retriesWithMore || bool(notes.Get[roomRejected](d.Notes)) {
+	hasSmallLimit := limit != 0 && limit <= smallLimitBytes
+	if !hasSmallLimit || retriesWithMore || bool(notes.Get[roomRejected](d.Notes)) {
 		return r
 	}
 	more := corev1.ResourceList{corev1.ResourceMemory: *raised}
@@ -61,8 +62,9 @@ func dropRoom(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
 		limit := c.Resources.Limits.Memory().Value()
 		return slices.Contains(c.Args, podflag.Mask) && limit > filterBytes && limit <= smallLimitBytes+filterBytes
 	}
-	if bool(notes.Get[roomRejected](p.Notes)) || !planner.IsQuotaExceeded(err) && !planner.MayRejectImageVolume(err) ||
-		!slices.ContainsFunc(slices.Concat(rejected.Spec.InitContainers, rejected.Spec.Containers), mayBeRaised) {
+	mayBeAboutLimits := planner.IsQuotaExceeded(err) || planner.MayRejectImageVolume(err)
+	hasRaisedLimit := slices.ContainsFunc(slices.Concat(rejected.Spec.InitContainers, rejected.Spec.Containers), mayBeRaised)
+	if bool(notes.Get[roomRejected](p.Notes)) || !mayBeAboutLimits || !hasRaisedLimit {
 		return false
 	}
 	p.Notes.Put(roomRejected(true))

@@ -102,7 +102,8 @@ func (d sharedDir) contains(other sharedDir) bool {
 func (d sharedDir) mayOverlap(other sharedDir) bool {
 	sameVolume := d.volume == other.volume || expand.HasVariables(d.volume+other.volume)
 	related := strings.HasPrefix(d.path, other.path) || strings.HasPrefix(other.path, d.path) || expand.HasVariables(d.path+other.path)
-	return d.isPVC && other.isPVC && sameVolume && related
+	samePVC := d.isPVC && other.isPVC && sameVolume
+	return samePVC && related
 }
 
 // accessOf describes a task. spec is nil if the run has not read it, as for a nested pipeline.
@@ -223,7 +224,8 @@ func findParallelWriters(s *scope.Scope, tasks []*taskAccess, readerIndex int) (
 	}
 	for i, writer := range tasks {
 		node := &s.Graph.Nodes[i]
-		isOrdered := reader.ancestors.Bit(i) == 1 || writer.ancestors.Bit(readerIndex) == 1 || i == readerIndex && node.Matrix == nil
+		isSameTaskRun := i == readerIndex && node.Matrix == nil
+		isOrdered := reader.ancestors.Bit(i) == 1 || writer.ancestors.Bit(readerIndex) == 1 || isSameTaskRun
 		writes := func(d sharedDir) bool { return d.writable && slices.ContainsFunc(reader.dirs, d.mayOverlap) }
 		if isOrdered || !slices.ContainsFunc(writer.dirs, writes) {
 			continue

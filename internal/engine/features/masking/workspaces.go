@@ -147,7 +147,10 @@ func bindsSharedWorkspace(annotations map[string]string, bindings []crds.Workspa
 // awaitLocations delays the end of a cancelled or timed-out attempt until its stopped steps have reported where they left secrets.
 func awaitLocations(pl *planner.Planner, out planner.Outcome) (planner.Plan, bool) {
 	stopped := pl.State == planner.Cancelled || pl.State == planner.TimedOut
-	if !searches(pl.Pod) || !stopped || !status.MayBeAhead(pl.Pod) || pl.NodeProblem() != "" {
+	if !searches(pl.Pod) || !stopped {
+		return planner.Plan{}, false
+	}
+	if mayStillReport := status.MayBeAhead(pl.Pod) && pl.NodeProblem() == ""; !mayStillReport {
 		return planner.Plan{}, false
 	}
 	return pl.StopAndAwaitReport(out, planner.StoppedAttempt{NeedsReport: true}), true
@@ -216,7 +219,11 @@ func passLocations(parent *crds.PipelineRun, req children.Request, child *metav1
 
 // reportLocations gives a nested run's locations to its parent.
 func reportLocations(b *runstatus.Builder, r *runstatus.Report) {
-	if !r.Final || b.DAG == nil || b.DAG.Scope == nil || !runinfo.IsNested(b.Run) || !sharesWorkspaces(b.Run) {
+	hasTasks := b.DAG != nil && b.DAG.Scope != nil
+	if !r.Final || !hasTasks {
+		return
+	}
+	if sharesFilesWithParent := runinfo.IsNested(b.Run) && sharesWorkspaces(b.Run); !sharesFilesWithParent {
 		return
 	}
 	b.NeedsResults = true

@@ -31,7 +31,8 @@ func resize(d *pod.Draft) {
 // TaskRun sets computeResources, which already gives the total for all steps.
 func reservesLargestStep(in pod.Input) bool {
 	value := in.Run.Annotations[crds.AnnotationReserveLargestStep]
-	return !hasTotal(in.Run) && (value == "true" || value != "false" && in.Config.ReserveLargestStep)
+	isEnabled := value == "true" || value != "false" && in.Config.ReserveLargestStep
+	return isEnabled && !hasTotal(in.Run)
 }
 
 func hasTotal(run *crds.TaskRun) bool {

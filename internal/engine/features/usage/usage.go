@@ -52,7 +52,8 @@ func measuredSteps(p *corev1.Pod, spec *crds.TaskSpec) (steps []stepusage.Step) 
 		step.Requests, step.Limits = cpuAndMemory(resources[container].Requests), cpuAndMemory(resources[container].Limits)
 		limit := step.Limits.Memory().Value()
 		// On cgroup v2, an OOM kill also ends the entrypoint, so there is no report.
-		if step.OOMKilled = exit.Reason == status.ReasonOOMKilled || !measured && container == unexplained && limit > 0; step.OOMKilled {
+		probablyOOMKilled := !measured && container == unexplained && limit > 0
+		if step.OOMKilled = exit.Reason == status.ReasonOOMKilled || probablyOOMKilled; step.OOMKilled {
 			step.MemoryBytes = max(step.MemoryBytes, limit)
 		}
 		if measured || step.OOMKilled {

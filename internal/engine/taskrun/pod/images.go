@@ -63,15 +63,17 @@ func (s mergedStep) needsImageCommand() bool {
 func (b podBuilder) imagesToLookUp(inputs resolvedPodInputs) []string {
 	var images []string
 	pins := b.pinsImages()
+	needsDigest := func(image string, policy corev1.PullPolicy) bool { return pins && pullsTag(image, policy) }
 	for _, step := range inputs.steps {
 		c := step.container
-		if _, known := b.Images[c.Image]; (step.needsImageCommand() || pins && pullsTag(c.Image, c.ImagePullPolicy)) && !known {
+		needed := step.needsImageCommand() || needsDigest(c.Image, c.ImagePullPolicy)
+		if _, known := b.Images[c.Image]; needed && !known {
 			images = appendIfMissing(images, c.Image)
 		}
 	}
 	for _, sidecar := range b.Spec.Sidecars {
 		isWriter := sidecar.ImagePullPolicy != corev1.PullNever && b.writesToRegistryWorkspace(sidecar, inputs.workspaces)
-		needed := isWriter || b.canSuperviseSidecar(sidecar) || pins && pullsTag(sidecar.Image, sidecar.ImagePullPolicy)
+		needed := isWriter || b.canSuperviseSidecar(sidecar) || needsDigest(sidecar.Image, sidecar.ImagePullPolicy)
 		if _, known := b.Images[sidecar.Image]; needed && !known {
 			images = appendIfMissing(images, sidecar.Image)
 		}
@@ -162,3 +164,6 @@ func appendIfMissing(list []string, s string) []string {
 	}
 	return append(list, s)
 }
+
+// hasSingleCommand reports whether the lookup has succeeded, and the image's command is the same for every architecture.
+func (l ImageLookup) hasSingleCommand() bool { return l.Err == nil && len(l.Image.Architectures) == 0 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"millrace/crds"
+	"millrace/internal/base/collect"
 	"millrace/internal/engine/legacy"
 	"millrace/internal/engine/taskrun/workspace"
 	"millrace/internal/formats/layout"
@@ -97,9 +98,9 @@ func keepLast[T any](list []T, key func(T) string) []T {
 	for _, item := range list {
 		remaining[key(item)]++
 	}
-	return slices.DeleteFunc(slices.Clone(list), func(item T) bool {
+	return collect.Filter(list, func(item T) bool {
 		remaining[key(item)]--
-		return remaining[key(item)] > 0
+		return remaining[key(item)] == 0
 	})
 }
 

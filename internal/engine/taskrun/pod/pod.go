@@ -15,6 +15,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/base/collect"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/resolution"
 	"millrace/internal/engine/taskrun/failure"
@@ -301,9 +302,7 @@ func (b podBuilder) stepContainers(inputs resolvedPodInputs) []corev1.Container 
 }
 
 func (b podBuilder) allowedEnv(env []corev1.EnvVar) []corev1.EnvVar {
-	return slices.DeleteFunc(slices.Clone(env), func(e corev1.EnvVar) bool {
-		return slices.Contains(b.Config.ForbiddenEnv, e.Name)
-	})
+	return collect.Filter(env, func(e corev1.EnvVar) bool { return !slices.Contains(b.Config.ForbiddenEnv, e.Name) })
 }
 
 // The kubelet's limits for termination messages, per container and per pod.
@@ -322,7 +321,8 @@ const maxInjectedContainers = 3
 
 // mayShareMessagesWithInjected reports whether injected containers could take the room of a result in a termination message.
 func (b podBuilder) mayShareMessagesWithInjected() bool {
-	return !b.Config.NoInjectedSidecars && !b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
+	reportsInMessages := !b.Config.ResultsFromLogs && (hasResults(b.Spec) || b.writesArtifacts())
+	return reportsInMessages && !b.Config.NoInjectedSidecars
 }
 
 func (b podBuilder) podLabels() map[string]string {
@@ -340,7 +340,8 @@ func (b podBuilder) podLabels() map[string]string {
 func (b podBuilder) podAnnotations() map[string]string {
 	annotations := map[string]string{}
 	for key, value := range b.Run.Annotations {
-		if resolution.IsInheritable(key) && key != layout.LabelManagedBy && key != crds.AnnotationReady && key != crds.AnnotationNoSidecars {
+		isReserved := key == layout.LabelManagedBy || key == crds.AnnotationReady || key == crds.AnnotationNoSidecars
+		if resolution.IsInheritable(key) && !isReserved {
 			annotations[key] = value
 		}
 	}

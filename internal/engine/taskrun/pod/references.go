@@ -56,9 +56,10 @@ func (b podBuilder) markReferences(step *mergedStep, earlierSteps []crds.Step) {
 func markedEnvFlags(env []corev1.EnvVar, marker string) (flags []string) {
 	listed := map[string]bool{}
 	for _, variable := range env {
+		hasReference := marker != "" && strings.Contains(variable.Value, marker)
 		// Once a variable contains a step reference, any later variable can copy that reference with $(NAME).
-		mayRefer := marker != "" && strings.Contains(variable.Value, marker) || len(listed) > 0 && strings.Contains(variable.Value, "$(")
-		if mayRefer && !listed[variable.Name] {
+		mayCopyReference := len(listed) > 0 && strings.Contains(variable.Value, "$(")
+		if (hasReference || mayCopyReference) && !listed[variable.Name] {
 			listed[variable.Name] = true
 			flags = append(flags, podflag.Env, EscapeDollars(variable.Name))
 		}

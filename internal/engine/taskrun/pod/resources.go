@@ -104,7 +104,9 @@ func (c Config) ResourcesFor(container string, specified corev1.ResourceRequirem
 	best := defaultResourcesKey
 	for key, resources := range c.ContainerResources {
 		prefix, isPrefix := strings.CutPrefix(key, resourcesKeyPrefix)
-		if isPrefix && resources.Size() > 0 && strings.HasPrefix(container, prefix+"-") && (best == defaultResourcesKey || len(key) > len(best)) {
+		applies := isPrefix && resources.Size() > 0 && strings.HasPrefix(container, prefix+"-")
+		isMoreSpecific := best == defaultResourcesKey || len(key) > len(best)
+		if applies && isMoreSpecific {
 			best = key
 		}
 	}

@@ -132,8 +132,8 @@ func stopSignal(name string) (number int, known bool) {
 // never pulled, because the node's image may differ from the registry's.
 func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 	kubeletStops := s.Lifecycle != nil && (s.Lifecycle.PreStop != nil || s.Lifecycle.StopSignal != nil)
-	return s.Script == "" && len(s.Command) == 0 && !b.runsAsNativeSidecar(s) &&
-		!kubeletStops && s.ImagePullPolicy != corev1.PullNever
+	runsRegistryCommand := s.Script == "" && len(s.Command) == 0 && s.ImagePullPolicy != corev1.PullNever
+	return runsRegistryCommand && !b.runsAsNativeSidecar(s) && !kubeletStops
 }
 
 // superviseSidecar runs the sidecar under the entrypoint, which stops it after the last step and
@@ -143,8 +143,11 @@ func (b podBuilder) canSuperviseSidecar(s crds.Sidecar) bool {
 func (b podBuilder) superviseSidecar(c *corev1.Container) {
 	lookup := b.Images[c.Image]
 	command := sidecarCommand(lookup.Image, c.Args)
-	signal, known := stopSignal(lookup.Image.StopSignal)
-	if lookup.Err != nil || len(lookup.Image.Architectures) > 0 || !known || len(command) == 0 || IsInitSystem(command[0]) {
+	signal, knowsSignal := stopSignal(lookup.Image.StopSignal)
+	if !lookup.hasSingleCommand() || len(command) == 0 {
+		return
+	}
+	if !knowsSignal || IsInitSystem(command[0]) {
 		return
 	}
 	last := b.RunVolumeMounts()[len(b.Spec.Steps)-1]

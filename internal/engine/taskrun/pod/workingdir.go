@@ -38,7 +38,8 @@ func workingDirInitializers(steps []corev1.Container, volumes []corev1.Volume) [
 		if mount.SubPathExpr != "" {
 			at.subPath = string(EncodeJSON([]any{mount.SubPathExpr, step.Env, step.EnvFrom}))
 		}
-		if !ok || mount.ReadOnly || IsAlwaysReadOnly(mount.Name, volumes) || seen[at] {
+		isWritable := ok && !mount.ReadOnly && !IsAlwaysReadOnly(mount.Name, volumes)
+		if !isWritable || seen[at] {
 			continue
 		}
 		seen[at] = true
@@ -65,8 +66,9 @@ func withImageUserFallbacks(initializers []corev1.Container, volumes []corev1.Vo
 	}
 	for _, c := range initializers {
 		sc := c.SecurityContext
-		if sc == nil || sc.RunAsUser == nil || *sc.RunAsUser == 0 || sc.RunAsNonRoot != nil && *sc.RunAsNonRoot ||
-			!slices.ContainsFunc(c.VolumeMounts, mayBelongToRoot) {
+		namesOtherUser := sc != nil && sc.RunAsUser != nil && *sc.RunAsUser != 0
+		forbidsRoot := sc != nil && sc.RunAsNonRoot != nil && *sc.RunAsNonRoot
+		if !namesOtherUser || forbidsRoot || !slices.ContainsFunc(c.VolumeMounts, mayBelongToRoot) {
 			continue
 		}
 		fallback := *c.DeepCopy()
@@ -110,7 +112,8 @@ func newWorkingDirInitializer(step corev1.Container, i int) corev1.Container {
 func canCreateFor(initializer, step corev1.Container, mount corev1.VolumeMount) bool {
 	conflicts := func(m corev1.VolumeMount) bool {
 		a, b := validation.InContainer(m.MountPath), validation.InContainer(mount.MountPath)
-		return a == b && !reflect.DeepEqual(m, mount) || IsSubdirectory(a, b) || IsSubdirectory(b, a)
+		isNested := IsSubdirectory(a, b) || IsSubdirectory(b, a)
+		return isNested || a == b && !reflect.DeepEqual(m, mount)
 	}
 	return initializer.Image == step.Image && reflect.DeepEqual(initializer.SecurityContext, step.SecurityContext) &&
 		mount.SubPathExpr == "" && !slices.ContainsFunc(initializer.VolumeMounts, conflicts)
@@ -134,6 +137,8 @@ func MountAbove(dir string, mounts []corev1.VolumeMount) (mount corev1.VolumeMou
 // IsAlwaysReadOnly reports whether the named volume is of a kind that no container can write to.
 func IsAlwaysReadOnly(name string, volumes []corev1.Volume) bool {
 	return slices.ContainsFunc(volumes, func(v corev1.Volume) bool {
-		return v.Name == name && (v.ConfigMap != nil || v.Secret != nil || v.Projected != nil || v.DownwardAPI != nil || v.Image != nil)
+		holdsAPIObject := v.ConfigMap != nil || v.Secret != nil || v.DownwardAPI != nil
+		isReadOnly := holdsAPIObject || v.Projected != nil || v.Image != nil
+		return v.Name == name && isReadOnly
 	})
 }

@@ -50,8 +50,8 @@ func (b podBuilder) superviseWriter(c *corev1.Container, name string) error {
 		if lookup.Err != nil && !errors.Is(lookup.Err, imageconfig.ErrNoImage) {
 			return fmt.Errorf("%s has neither command nor script, and the entrypoint of image %q could not be looked up: %w", name, c.Image, lookup.Err)
 		}
-		if command = sidecarCommand(lookup.Image, c.Args); lookup.Err != nil || c.ImagePullPolicy == corev1.PullNever || len(command) == 0 ||
-			len(lookup.Image.Architectures) > 0 {
+		command = sidecarCommand(lookup.Image, c.Args)
+		if !lookup.hasSingleCommand() || c.ImagePullPolicy == corev1.PullNever || len(command) == 0 {
 			return rejectWriter(name, fmt.Sprintf("the command of its image %q is unknown", c.Image), "set its command")
 		}
 		c.Image = cmp.Or(lookup.Image.Pinned, c.Image)

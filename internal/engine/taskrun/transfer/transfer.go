@@ -84,7 +84,9 @@ func securityContext(d *pod.Draft) *corev1.SecurityContext {
 		if step := c.SecurityContext; step != nil {
 			nonRoot = nonRoot || isTrue(step.RunAsNonRoot)
 			context.RunAsUser = cmp.Or(step.RunAsUser, context.RunAsUser)
-			hasRootStep = hasRootStep || step.RunAsUser != nil && *step.RunAsUser == 0 && (step.Capabilities == nil || len(step.Capabilities.Drop) == 0)
+			isRoot := step.RunAsUser != nil && *step.RunAsUser == 0
+			keepsCapabilities := step.Capabilities == nil || len(step.Capabilities.Drop) == 0
+			hasRootStep = hasRootStep || isRoot && keepsCapabilities
 		}
 	}
 	switch user := cmp.Or(context.RunAsUser, ofPod.RunAsUser); {
