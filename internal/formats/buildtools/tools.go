@@ -105,7 +105,7 @@ func Tools() []Tool {
 	}
 }
 
-// Find returns the tool with this name.
+// Find looks up a name from the cache annotation, such as "npm". It returns false if Millrace does not know the tool.
 func Find(name string) (Tool, bool) {
 	tools := Tools()
 	if i := slices.IndexFunc(tools, func(t Tool) bool { return t.Name == name }); i >= 0 {

@@ -91,5 +91,5 @@ func (r Report) Unused() bool {
 	return r.Warning != "" && !containerRan && !movedFiles
 }
 
-// Warn adds a warning, unless it is empty.
+// Warn appends text to the earlier warnings, after a semicolon. An empty text adds nothing.
 func (r *Report) Warn(text string) { r.Warning = strings.Trim(r.Warning+"; "+text, "; ") }

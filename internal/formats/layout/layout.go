@@ -103,7 +103,7 @@ func RunUID(pod *corev1.Pod) types.UID {
 	return ""
 }
 
-// IsStep reports whether the container runs a step.
+// IsStep tells a step from a sidecar or a helper by the prefix of its container name, as tkn does.
 func IsStep(container string) bool { return strings.HasPrefix(container, StepPrefix) }
 
 // StepContainer returns the container name of step i. Unnamed steps are numbered.

@@ -20,7 +20,7 @@ func Encrypt(text string) (encrypted, key string) {
 	return base64.StdEncoding.EncodeToString(xor([]byte(text), seed)), base64.StdEncoding.EncodeToString(seed[:])
 }
 
-// Decrypt reverses Encrypt.
+// Decrypt takes the two results of Encrypt. It detects malformed input, but a wrong key only gives wrong text.
 func Decrypt(encrypted, key string) (string, error) {
 	data, dataErr := base64.StdEncoding.DecodeString(encrypted)
 	seed, keyErr := base64.StdEncoding.DecodeString(key)

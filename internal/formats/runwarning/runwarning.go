@@ -36,7 +36,7 @@ const (
 	WorkspaceFilesDiffer    Reason = "WorkspaceFilesDiffer"
 )
 
-// Reasons returns all the reasons.
+// Reasons lists every value that the label of the metric can have. Add a new Reason here too.
 func Reasons() []Reason {
 	return []Reason{
 		AnnotationIgnored, CacheFailed, CacheNotRecorded, ClaimNotMarked, DefinitionWarning, FailedToRetrieveSecret, FailuresNotListed, InvalidAnnotation,

@@ -47,7 +47,7 @@ func parse(word string) (l Location, ok bool) {
 	return l, err == nil && isValidRange
 }
 
-// Locations returns those in a list.
+// Locations parses a list whose words are separated by spaces. It skips the words that are not a Location.
 func Locations(list string) (all []Location) {
 	for word := range strings.FieldsSeq(list) {
 		if l, ok := parse(word); ok {

@@ -16,7 +16,7 @@ const (
 	Discarded     Outcome = "discarded"     // another client deleted it, usually a TaskRun that needs a different pod
 )
 
-// Outcomes returns every Outcome.
+// Outcomes lists every way in which a prestarted pod is counted. Add a new Outcome here too.
 func Outcomes() []Outcome {
 	return []Outcome{Rejected, Created, Adopted, Unneeded, GaveWay, Unschedulable, Failed, Discarded}
 }

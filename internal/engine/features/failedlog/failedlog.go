@@ -30,7 +30,7 @@ const (
 
 const useCollector = "to keep the log in such cases, use the cluster's log collector"
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns reads the log before any action that fails the run, and warns if a kept log would not be masked.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{Plan: planner.Feature{Revise: keepLog}, BeforePodStarts: warnIfUnmasked}
 }

@@ -23,7 +23,7 @@ import (
 	"millrace/internal/formats/externalqueue"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns holds a TaskRun until its upload is complete, and then gives its pod the uploaded repository and the means to debug a step.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
 		Plan: taskplanner.Feature{Hold: holdTaskRun, Start: failReplacedUpload}, Pod: pod.Feature{Add: addToPod},
@@ -31,7 +31,7 @@ func TaskRuns() taskrun.Feature {
 	}
 }
 
-// PipelineRuns attaches the feature to the PipelineRun reconciler.
+// PipelineRuns holds a PipelineRun until its upload is complete, so that no task starts without the files.
 func PipelineRuns() pipelinerun.Feature {
 	return pipelinerun.Feature{Plan: planner.Feature{Hold: holdPipelineRun, Written: passRepository}, Observe: observePipelineRun}
 }

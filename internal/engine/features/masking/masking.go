@@ -18,7 +18,7 @@ import (
 	"millrace/internal/formats/podflag"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns gives each step a log filter, hides secrets in the run's message, and records where the steps have left secrets.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{
 		Pod: pod.Feature{Resize: makeRoom, Add: addToPod},

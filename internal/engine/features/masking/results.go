@@ -25,7 +25,7 @@ import (
 // marksResult names a pseudo-result of a child, which holds its marks. A rerun reuses it with the other results. No variable can refer to it.
 const marksResult = "(secrets)"
 
-// PipelineRuns attaches the feature to the PipelineRun reconciler.
+// PipelineRuns tells each child which secrets earlier tasks have put in results and workspaces, so that its steps mask those too.
 func PipelineRuns() pipelinerun.Feature {
 	return pipelinerun.Feature{
 		Results: addPseudoResults,

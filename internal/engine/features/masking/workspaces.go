@@ -83,7 +83,7 @@ func canWrite(mounts []corev1.VolumeMount) bool {
 	return slices.ContainsFunc(mounts, func(m corev1.VolumeMount) bool { return !m.ReadOnly })
 }
 
-func searches(p *corev1.Pod) bool {
+func searchesForSecrets(p *corev1.Pod) bool {
 	return slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(c.Args, podflag.MaskSearch) })
 }
 
@@ -131,7 +131,7 @@ func recordUnseenPod(pl *planner.Planner, out *planner.Outcome) {
 	if !unseen || run.Labels[crds.LabelPipelineTask] == "" || !bindsSharedWorkspace(run.Annotations, run.Spec.Workspaces) {
 		return
 	}
-	if last := pl.DeletedPod; last == nil || searches(last) || last.Annotations[crds.AnnotationSidecarSecrets] != "" {
+	if last := pl.DeletedPod; last == nil || searchesForSecrets(last) || last.Annotations[crds.AnnotationSidecarSecrets] != "" {
 		list := secretfiles.Join(out.Status.Annotations[crds.AnnotationSecretFiles], secretfiles.Unknown)
 		out.Status.Annotations = collect.Merged(out.Status.Annotations, map[string]string{crds.AnnotationSecretFiles: list})
 	}
@@ -147,7 +147,7 @@ func bindsSharedWorkspace(annotations map[string]string, bindings []crds.Workspa
 // awaitLocations delays the end of a cancelled or timed-out attempt until its stopped steps have reported where they left secrets.
 func awaitLocations(pl *planner.Planner, out planner.Outcome) (planner.Plan, bool) {
 	stopped := pl.State == planner.Cancelled || pl.State == planner.TimedOut
-	if !searches(pl.Pod) || !stopped {
+	if !searchesForSecrets(pl.Pod) || !stopped {
 		return planner.Plan{}, false
 	}
 	if mayStillReport := status.MayBeAhead(pl.Pod) && pl.NodeProblem() == ""; !mayStillReport {

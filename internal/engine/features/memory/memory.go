@@ -16,7 +16,7 @@ import (
 	"millrace/internal/formats/retrymemory"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns records each step's memory in the status, and raises it when an attempt starts after an OOM kill.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{Plan: planner.Feature{Start: raise, Progress: withPodMemory, Report: reportKills}, Pod: pod.Feature{Resize: resize}}
 }

@@ -15,7 +15,7 @@ import (
 	"millrace/internal/formats/layout"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns lowers the CPU and memory requests of a new pod, and warns if the run asks for that in vain.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{Pod: pod.Feature{Resize: resize}, BeforePodStarts: warnIfIgnored}
 }

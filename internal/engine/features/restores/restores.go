@@ -15,12 +15,12 @@ import (
 	"millrace/internal/formats/velero"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns fails a restored TaskRun that has not completed, without using its retries.
 func TaskRuns() taskrun.Feature {
 	return taskrun.Feature{Plan: taskplanner.Feature{Override: failTaskRun}, Observe: observeTaskRun}
 }
 
-// PipelineRuns attaches the feature to the PipelineRun reconciler.
+// PipelineRuns fails a restored PipelineRun that has not completed, before it can start another task.
 func PipelineRuns() pipelinerun.Feature {
 	return pipelinerun.Feature{Plan: planner.Feature{Override: failPipelineRun}, Observe: observePipelineRun}
 }

@@ -19,7 +19,7 @@ import (
 	"millrace/internal/formats/stepusage"
 )
 
-// TaskRuns attaches the feature to the TaskRun reconciler.
+// TaskRuns stores the usage in the annotation crds.StatusStepUsage, where it replaces that of an earlier attempt.
 func TaskRuns() taskrun.Feature { return taskrun.Feature{Plan: planner.Feature{End: record}} }
 
 func record(pl *planner.Planner, out *planner.Outcome) {

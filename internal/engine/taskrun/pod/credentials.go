@@ -51,7 +51,7 @@ func (b podBuilder) credentialVolumes() []corev1.Volume {
 	return volumes
 }
 
-// SecretMounts returns the mounts of the ServiceAccount's Secrets.
+// SecretMounts mounts each of the ServiceAccount's Secrets read-only, where the flags from CredentialArgs expect it.
 func (in Input) SecretMounts() (mounts []corev1.VolumeMount) {
 	for _, c := range in.Credentials {
 		mounts = append(mounts, corev1.VolumeMount{Name: secretVolumeName(c.Secret), MountPath: crds.PathCredentialSecrets + "/" + c.Secret, ReadOnly: true})

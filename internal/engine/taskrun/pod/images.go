@@ -18,7 +18,7 @@ import (
 	"millrace/internal/formats/podflag"
 )
 
-// An ImageLookup is the result of looking up one image.
+// An ImageLookup holds what a registry has returned for an image. A failed lookup is kept too, because a pod may not need the answer.
 type ImageLookup struct {
 	Image imageconfig.Image
 	Err   error

@@ -13,7 +13,7 @@ import (
 // MaskStateVolume is the volume that a pod has if its steps are masked.
 const MaskStateVolume = layout.VolumePrefix + "mask"
 
-// IsSecretVariable reports whether a variable comes from a Secret.
+// IsSecretVariable reports whether a variable has a secretKeyRef. HasSecretVariables also covers envFrom.
 func IsSecretVariable(v corev1.EnvVar) bool {
 	return v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil
 }

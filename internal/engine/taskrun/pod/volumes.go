@@ -92,7 +92,7 @@ func (b podBuilder) internalVolumes() []corev1.Volume {
 	return volumes
 }
 
-// EmptyDir returns an emptyDir volume.
+// EmptyDir returns a volume on the node's disk, without a size limit.
 func EmptyDir(name string) corev1.Volume {
 	return corev1.Volume{Name: name, EmptyDir: &corev1.EmptyDirVolumeSource{}}
 }
@@ -125,7 +125,7 @@ func appendMissingMounts(mounts, extra []corev1.VolumeMount) []corev1.VolumeMoun
 
 func isBelowWorkspaceDir(dir string) bool { return IsSubdirectory(dir, crds.PathWorkspaces) }
 
-// IsSubdirectory reports whether dir is below parent.
+// IsSubdirectory reports whether dir is below parent, which must be a clean path. A directory is not its own subdirectory.
 func IsSubdirectory(dir, parent string) bool { return strings.HasPrefix(path.Clean(dir), parent+"/") }
 
 // DownwardAPIFiles returns the files that a volume gets from the downward API.
