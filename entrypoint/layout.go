@@ -76,7 +76,8 @@ type stepLayout struct {
 
 func (l *stepLayout) addFlags(f podflag.Set) {
 	l.podLayout.addFlags(f)
-	f.StringVar(&l.linksDir, podflag.LinksDir, writableLinksDir, "`directory` to fill with links to the status of all -steps; if it is empty, no links are created")
+	f.StringVar(&l.linksDir, podflag.LinksDir, writableLinksDir,
+		"`directory` to fill with links to the status of all -steps; if it is empty, no links are created")
 	f.BoolVar(&l.holdLock, podflag.Lock, false, "lock the step's started file, so that other containers can see that it was killed")
 	f.Func(podflag.Workspace, "`directory` that a symlinked result file may point into; may be repeated", repeatedFlag(&l.workspaceDirs))
 	f.Func(podflag.LastingDir, "`directory` that outlives the pod, in which no HOME is created for git; may be repeated", repeatedFlag(&l.lastingDirs))

@@ -2,7 +2,11 @@
 // To protect another file, add a row to the table in this file.
 package credfiles
 
-import "strings"
+import (
+	"strings"
+
+	"millrace/internal/base/collect"
+)
 
 // A Use is something that Millrace does with a credential file. A row of the table combines several with |.
 type Use int
@@ -82,13 +86,11 @@ func IsCopiedDir(name string) bool {
 // The caller compiles it, because the entrypoint must not link package regexp.
 func Expression(use Use) string {
 	quote := strings.NewReplacer(".", `\.`, "*", "[^/]+")
-	var alternatives []string
-	for _, file := range With(use) {
-		alternative := quote.Replace(file.Path)
+	alternatives := collect.Map(With(use), func(file File) string {
 		if file.IsDir {
-			alternative += "/.*"
+			return quote.Replace(file.Path) + "/.*"
 		}
-		alternatives = append(alternatives, alternative)
-	}
+		return quote.Replace(file.Path)
+	})
 	return strings.Join(alternatives, "|")
 }

@@ -74,6 +74,8 @@ const (
 )
 
 // These flags name the Secrets of the ServiceAccount, with Tekton's spelling. The program transfer accepts the same list of Secrets.
+//
+//nolint:gosec // these are the names of flags
 const (
 	CredsDir        = "-creds_dir"
 	CredsSecretsDir = "-creds_secrets_dir"

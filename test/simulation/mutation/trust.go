@@ -35,7 +35,7 @@ func trustMutations() []Mutation {
 		{
 			Name: "merge-is-pull-request", Description: "the push of a merge restores the cache of the merged pull request", CaughtBy: "I34",
 			Dir: "internal/formats/origin", Plans: history(4),
-			Old: `case number != "" && (!sameRef ||`, New: `case number != "" && (mutated("merge-is-pull-request") || !sameRef ||`,
+			Old: `case number != "" && !looksLikePush:`, New: `case number != "" && (mutated("merge-is-pull-request") || !looksLikePush):`,
 		},
 		{
 			Name: "own-pvc-distrusted", Description: "a retest never reuses the files in its source's PVC", CaughtBy: "I35",

@@ -39,7 +39,7 @@ const (
 // causeResult names a pseudo-result of a failed child, which holds its part of the text. No variable reference can contain this name.
 const causeResult = "(cause)"
 
-// PipelineRuns records in a PipelineRun's status why its tasks have failed, so that a reader does not need the child runs.
+// PipelineRuns describes the failed tasks in an annotation of the finally tasks, and shortens that text if a child would be too large.
 func PipelineRuns() pipelinerun.Feature {
 	revise := func(pl *planner.Planner, p planner.Plan) planner.Plan {
 		return clearInPipelineRun(pl, fitInChildren(p))

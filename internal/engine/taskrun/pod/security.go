@@ -32,7 +32,8 @@ func (b podBuilder) checkSecuritySettings() *failure.Error {
 // -hermetic flag fails instead of running the step.
 func (b podBuilder) hermeticMode() (a Addition) {
 	if b.Run.Annotations[layout.AnnotationExecutionMode] == "hermetic" {
-		a.Steps = slices.Repeat([]StepAddition{{Flags: []string{podflag.Hermetic}, Env: []corev1.EnvVar{{Name: "TEKTON_HERMETIC", Value: "1"}}}}, len(b.Spec.Steps))
+		step := StepAddition{Flags: []string{podflag.Hermetic}, Env: []corev1.EnvVar{{Name: "TEKTON_HERMETIC", Value: "1"}}}
+		a.Steps = slices.Repeat([]StepAddition{step}, len(b.Spec.Steps))
 	}
 	return a
 }
