@@ -1,5 +1,35 @@
 package taskrun
 
+// The transcripts in testdata have the commands of package reconciletest, and these:
+//
+//	config
+//	    Merges the input into the settings; see the type settings.
+//	pod CLAUSE, ... [phase=PHASE] [reason=REASON] [node=NAME] [ago=DURATION]
+//	    Updates the status of the current attempt's pod, as the kubelet would. A clause is "CONTAINER waits [REASON]",
+//	    "CONTAINER runs [ready]" or "CONTAINER exits CODE [signalled|killed|uncreated|REASON]". The input, if any, is the termination
+//	    message of the first container that exits. For any other status, use "patch pod".
+//	container NAME
+//	    Merges the input into a container of that pod.
+//	log
+//	    Makes the input the log of every container.
+//	prestart [value=VALUE]
+//	    Creates the waiting pod for the TaskRun in the input, which does not exist yet. VALUE is its annotation millrace.dev/prestart.
+//	result [repeat=N]
+//	    Creates the prestarted TaskRun, with N copies of the input as its param "r".
+//	notify pod-deleted|run-deleted|run-ended
+//	    Calls the reconciler as the handler of that watch event would.
+//	before VERB KIND [NAME]
+//	    Runs the command in the input just before the next matching API request.
+//	poll every=DURATION for=DURATION [count]
+//	    Reconciles repeatedly, and prints each change of the condition. With "count", it also counts the API requests.
+//	pods
+//	    Prints how many pods were created, and which exist.
+//	memory
+//	    Prints what the reconciler keeps in memory about the run.
+//
+// The command "reconcile" has five more topics. "actions" prints each plan, "discards" only the actions that discard a pod,
+// "hooks" the calls of Trace's hooks, "settings" each read of the settings, and "decodes" each decoding of a cached object.
+
 import (
 	"cmp"
 	"encoding/json"
@@ -24,7 +54,7 @@ import (
 )
 
 func (w *world) addCommands() {
-	w.Topics = append(w.Topics, "discards", "hooks", "settings", "decodes")
+	w.Topics = append(w.Topics, "actions", "discards", "hooks", "settings", "decodes")
 	maps.Copy(w.Commands, map[string]reconciletest.Handler{
 		"config":    {Run: w.doConfig, TakesInput: true},
 		"pod":       {Run: w.doPod, Options: []string{"phase", "reason", "node", "ago"}, TakesInput: true},

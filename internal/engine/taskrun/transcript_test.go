@@ -2,12 +2,18 @@ package taskrun
 
 import (
 	"context"
+	"reflect"
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/yaml"
 
+	"millrace/test/util/fixture"
 	"millrace/test/util/reconciletest"
 	"millrace/test/util/transcript"
 )
@@ -18,6 +24,48 @@ func TestTranscripts(t *testing.T) {
 		t.Helper()
 		return newWorld(t).Play
 	})
+}
+
+// This test replays the transcripts' cases that go through a run one reconcile at a time, and checks the planner before each reconcile.
+// It ignores their output, because observing the cluster again makes API requests.
+func TestPlannerIsDeterministicAndDoesNotChangeItsInput(t *testing.T) {
+	reconcilesOnce := func(s *transcript.Step) bool { return s.Verb == "reconcile" && s.Has("once") }
+	dependsOnRequestOrder := func(s *transcript.Step) bool {
+		return s.Verb == "before" || s.Verb == "cache" || s.Has("next")
+	}
+	for _, file := range transcript.Read(t, "testdata/transcripts/*.txt") {
+		for _, c := range file.Cases {
+			if !slices.ContainsFunc(c.Steps, reconcilesOnce) || slices.ContainsFunc(c.Steps, dependsOnRequestOrder) {
+				continue
+			}
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t)
+				for _, step := range c.Steps {
+					if reconcilesOnce(step) {
+						w.checkPlannerIsPure(step.Position)
+					}
+					if _, err := w.Play(step.Command); err != nil {
+						t.Fatalf("%s: %v", step.Position, err)
+					}
+				}
+			})
+		}
+	}
+}
+
+func (w *world) checkPlannerIsPure(position string) {
+	p := w.reconciler().newPass(runKey(w.run()))
+	if err := p.observe(w.t.Context()); err != nil || p.Run == nil {
+		return // the reconciler would not plan either
+	}
+	input := func() string { return string(fixture.Must(yaml.Marshal([]any{p.Run, p.Pod, p.Task}))) }
+	before, allFields := input(), cmp.Exporter(func(reflect.Type) bool { return true })
+	if diff := cmp.Diff(p.Plan(time.Now()), p.Plan(time.Now()), allFields); diff != "" {
+		w.t.Errorf("%s: the planner is not deterministic:\n%s", position, diff)
+	}
+	if diff := cmp.Diff(before, input()); diff != "" {
+		w.t.Errorf("%s: the planner has changed its input:\n%s", position, diff)
+	}
 }
 
 // Guarantees 3 and 11: failing any single API call must not change the run's outcome, the number of pods created, or which pod is kept.

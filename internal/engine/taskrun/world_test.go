@@ -88,7 +88,7 @@ func newWorld(t *testing.T) *world {
 		},
 		SidecarPolicyInstalled: func() bool { return w.settings.SidecarPolicy },
 		Trace: Trace{
-			Planned: w.showDiscards,
+			Planned: w.showPlan,
 			AttemptFailed: func(_ types.NamespacedName, reason crds.TaskRunReason) {
 				w.Showf("hooks", "hook AttemptFailed: %s", reason)
 			},
@@ -129,7 +129,8 @@ func (w *world) applySettings(_ string, to *Config) {
 	*to = config
 }
 
-func (w *world) showDiscards(_ types.NamespacedName, p planner.Plan) {
+func (w *world) showPlan(_ types.NamespacedName, p planner.Plan) {
+	w.Showf("actions", "plan: %s", p)
 	for _, action := range p.Actions {
 		if strings.HasPrefix(action.String(), "discard") {
 			w.Showf("discards", "plan: %s", action)
