@@ -30,8 +30,8 @@ package pipelinerun
 //	memory NAME
 //	    Prints what the reconciler keeps in memory about a PipelineRun.
 //
-// The command "reconcile" has three more topics. "decodes" prints each decoding of a cached run, "plans" each call of the
-// planner, and "done" each call of Trace.Done.
+// The command "reconcile" has four more topics. "decodes" prints each decoding of a cached run, "plans" each call of the
+// planner, "actions" what each of those calls returns, and "done" each call of Trace.Done.
 
 import (
 	"cmp"
@@ -57,7 +57,7 @@ import (
 )
 
 func (h *harness) addCommands() {
-	h.Topics = append(h.Topics, "decodes", "plans", "done")
+	h.Topics = append(h.Topics, "actions", "decodes", "plans", "done")
 	maps.Copy(h.Commands, map[string]reconciletest.Handler{
 		"complete":    {Run: h.doComplete, Options: []string{"reason", "steps"}, TakesInput: true},
 		"start":       {Run: h.doStart},

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/indexer"
+	"millrace/internal/api/validation"
 	"millrace/internal/engine/pipelinerun/planner"
 	"millrace/internal/engine/resolution"
 	"millrace/test/util/reconciletest"
@@ -24,7 +27,9 @@ import (
 func TestTranscripts(t *testing.T) {
 	transcript.Run(t, "testdata/*/*.txt", func(t *testing.T) transcript.Player {
 		t.Helper()
-		return newHarness(t).Play
+		h := newHarness(t)
+		h.checksPlanner = true
+		return h.Play
 	})
 }
 
@@ -38,6 +43,9 @@ type harness struct {
 	settings   settings
 	remotes    map[string]remote
 	prestarter fakePrestarter
+
+	checksPlanner bool  // see checkPlannerIsPure
+	pass          *Pass // of the current reconcile, if checksPlanner is set and the reconcile has called the features
 }
 
 // settings is the input of the command "config".
@@ -111,8 +119,15 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 		NamespaceDefaults: func(namespace, kind string) (map[string]string, []string, error) {
 			return ReadNamespaceDefaults(h.accounts.Get, namespace, kind)
 		},
+		Settings: func(string, *Config) { h.pass = nil }, // each reconcile starts by reading the settings
 		Trace: Trace{
-			Planned: func(types.NamespacedName, planner.Plan) { h.Showf("plans", "compute a plan") },
+			Planned: func(_ types.NamespacedName, p planner.Plan) {
+				h.Showf("plans", "compute a plan")
+				h.Showf("actions", "plan: %s", p)
+				if h.pass != nil {
+					h.checkPlannerIsPure(p)
+				}
+			},
 			Done: func(d Done) {
 				h.Showf("done", "report that %s, of the Pipeline %q, completed after %s: Succeeded=%s, reason %s",
 					d.Key, d.Pipeline, d.Duration, d.Status, d.Reason)
@@ -129,6 +144,19 @@ func (h *harness) newReconciler() reconciletest.Reconciler {
 	config.DefaultTimeout = h.settings.DefaultTimeout.Duration
 	config.Resolver = func(name string) bool { return slices.Contains(h.settings.ExternalResolvers, name) }
 	return New(config, parts, h.features(nil))
+}
+
+// checkPlannerIsPure plans again for the same input. The planner must return the same plan, and must not change the input.
+func (h *harness) checkPlannerIsPure(first planner.Plan) {
+	config := h.pass.PlannerConfig()
+	config.Check.Rules.IgnoreInvalidAnnotations = validation.InFlight(h.pass.Run)
+	before := text(h.pass.Observation)
+	if diff := cmp.Diff(text(first), text(planner.Next(h.pass.Observation, time.Now(), config))); diff != "" {
+		h.tb.Errorf("the planner is not deterministic:\n%s", diff)
+	}
+	if diff := cmp.Diff(before, text(h.pass.Observation)); diff != "" {
+		h.tb.Errorf("the planner has changed its input:\n%s", diff)
+	}
 }
 
 // A pinless client neither stores nor finds pins. It leaves runs as the releases before pins did.
@@ -157,9 +185,16 @@ func (h *harness) features(groupCache *indexer.Indexer) []Feature {
 	lacks := func(_ context.Context, _ *crds.PipelineRun, digests []string) bool {
 		return slices.Contains(digests, h.settings.DeletedManifest)
 	}
-	return AllFeatures(FeatureParts{
+	all := AllFeatures(FeatureParts{
 		GroupCache: groupCache, GroupClient: reconciletest.TektonClient(h, "v1"), Prestart: &h.prestarter, RegistryLacks: lacks,
 	})
+	if !h.checksPlanner {
+		return all
+	}
+	return slices.Insert(all, 0, Feature{Observe: func(_ context.Context, p *Pass) (bool, error) {
+		h.pass = p
+		return false, nil
+	}})
 }
 
 // describePatch describes a dry run, or a patch that cancels a run or only appends to its status. It returns "" for any other request.

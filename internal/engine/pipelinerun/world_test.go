@@ -43,7 +43,6 @@ type world struct {
 	taskRuns  map[string]*crds.TaskRun
 	customs   map[string]*crds.CustomRun
 	pipelines map[string]*crds.PipelineRun
-	createErr map[string]error
 	created   []string // names of the created children, in order
 	statuses  int      // number of status writes
 	cancelled map[string]string
@@ -63,7 +62,7 @@ func newWorld(tb testing.TB, run *crds.PipelineRun) *world {
 		t: tb, start: start, now: start, run: run,
 		tasks: map[string]*crds.TaskSpec{}, results: map[string][]crds.TaskRunResult{}, deleted: map[string]bool{},
 		taskRuns: map[string]*crds.TaskRun{}, customs: map[string]*crds.CustomRun{}, pipelines: map[string]*crds.PipelineRun{},
-		createErr: map[string]error{}, cancelled: map[string]string{},
+		cancelled: map[string]string{},
 	}
 }
 
@@ -151,9 +150,7 @@ func (w *world) reconcile() []planner.Plan {
 			w.t.Errorf("plan has changed its arguments:\n%s", cmp.Diff(before, after))
 		}
 		plans = append(plans, p)
-		if refused := w.act(&o, p); refused {
-			continue
-		}
+		w.act(&o, p)
 		if !planner.HasLookups(p) {
 			return plans
 		}
@@ -163,16 +160,13 @@ func (w *world) reconcile() []planner.Plan {
 	return nil
 }
 
-func (w *world) act(o *planner.Observation, p planner.Plan) (refused bool) {
+func (w *world) act(o *planner.Observation, p planner.Plan) {
 	for _, action := range p.Actions {
-		if err := w.do(o, action); err != nil {
-			return true
-		}
+		w.do(o, action)
 	}
-	return false
 }
 
-func (w *world) do(o *planner.Observation, action planner.Action) error {
+func (w *world) do(o *planner.Observation, action planner.Action) {
 	switch a := action.(type) {
 	case planner.PatchMetadata:
 		w.run.Labels, w.run.Annotations = collect.Merged(w.run.Labels, a.Labels), collect.Merged(w.run.Annotations, a.Annotations)
@@ -185,32 +179,27 @@ func (w *world) do(o *planner.Observation, action planner.Action) error {
 		w.request = clone(a.Request)
 		w.request.CreationTimestamp = metav1.NewTime(w.now)
 	case planner.CreateTaskRun:
-		return w.create(o, crds.KindTaskRun, a.Run.ObjectMeta, func() { w.taskRuns[a.Run.Name] = clone(a.Run) })
+		w.create(o, crds.KindTaskRun, a.Run.ObjectMeta, func() { w.taskRuns[a.Run.Name] = clone(a.Run) })
 	case planner.CreateCustomRun:
-		return w.create(o, crds.KindCustomRun, a.Run.ObjectMeta, func() { w.customs[a.Run.Name] = clone(a.Run) })
+		w.create(o, crds.KindCustomRun, a.Run.ObjectMeta, func() { w.customs[a.Run.Name] = clone(a.Run) })
 	case planner.CreatePipelineRun:
-		return w.create(o, crds.KindPipelineRun, a.Run.ObjectMeta, func() { w.pipelines[a.Run.Name] = clone(a.Run) })
+		w.create(o, crds.KindPipelineRun, a.Run.ObjectMeta, func() { w.pipelines[a.Run.Name] = clone(a.Run) })
 	case planner.CancelChild:
 		c := w.child(a.Name)
 		if c == nil || c.UID != a.UID || c.Kind != a.Kind {
 			w.t.Errorf("%s: there is no such child", a)
-			return nil
+			return
 		}
 		c.SpecStatus = a.As
 		c.Cancelled, c.TimedOut = a.As == "" || a.As == crds.PipelineRunSpecStatusCancelled, crds.CancelledByTimeout(a.Message)
 		w.cancelled[a.Name] = a.Message
 	}
-	return nil
 }
 
-func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMeta, keep func()) error {
-	if err := w.createErr[meta.Name]; err != nil {
-		o.Rejected[meta.Name] = err
-		return err
-	}
+func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMeta, keep func()) {
 	if w.child(meta.Name) != nil {
 		w.t.Errorf("%s %s is created a second time", kind, meta.Name)
-		return nil
+		return
 	}
 	if len(meta.Name) > 63 || !metav1.IsControlledBy(&meta, w.run) {
 		w.t.Errorf("%s %s: its name or its owner is wrong", kind, meta.Name)
@@ -221,7 +210,6 @@ func (w *world) create(o *planner.Observation, kind string, meta metav1.ObjectMe
 		Kind: kind, Name: meta.Name, UID: types.UID(fmt.Sprintf("uid-%d", len(w.created))), PipelineTask: meta.Labels[crds.LabelPipelineTask],
 	})
 	o.Children = append(o.Children, pointers(w.children[len(w.children)-1:])...)
-	return nil
 }
 
 // pointers returns pointers to copies of the children.

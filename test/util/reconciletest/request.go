@@ -82,7 +82,7 @@ func (c *Cluster) RoundTrip(in *http.Request) (*http.Response, error) {
 func parseRequest(in *http.Request) (*Request, error) {
 	prefix, suffix, namespaced := strings.Cut(in.URL.Path, "/namespaces/")
 	var definitionNamespace string
-	isDefinition := strings.Contains(suffix, "/tasks/") || strings.Contains(suffix, "/stepactions/")
+	isDefinition := strings.Contains(suffix, "/tasks/") || strings.Contains(suffix, "/stepactions/") || strings.Contains(suffix, "/pipelines/")
 	if in.Method == http.MethodGet && isDefinition { // the cluster resolver can read another namespace
 		definitionNamespace, suffix, _ = strings.Cut(suffix, "/")
 	} else if namespaced {
