@@ -17,6 +17,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/mounted"
+	"millrace/internal/formats/loginflags"
 )
 
 // A State identifies one version of an object. The zero value means that the object does not exist.
@@ -32,7 +33,7 @@ func DefinitionDigest(definition metav1.Object) string {
 	return fmt.Sprint(definition.GetUID(), "/", definition.GetGeneration())
 }
 
-// LoginsDigest returns the State.Digest of mounted.Logins, from the LoginFlags of the Secrets. It is empty if there are none.
+// LoginsDigest returns the State.Digest of mounted.Logins, from the loginflags of the Secrets. It is empty if there are none.
 func LoginsDigest(flags []string) string {
 	if len(flags) == 0 {
 		return ""
@@ -81,7 +82,7 @@ func readLogins(ctx context.Context, client rest.Interface, namespace, name stri
 		if _, err := get(ctx, client, namespace, mounted.Secret, name, &secret); err != nil {
 			return State{}, err
 		}
-		flags = append(flags, LoginFlags(&secret)...)
+		flags = append(flags, loginflags.For(&secret)...)
 	}
 	return State{Digest: LoginsDigest(flags)}, nil
 }

@@ -11,7 +11,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/api/validation"
 	"millrace/internal/formats/layout"
-	"millrace/internal/formats/objectstate"
+	"millrace/internal/formats/loginflags"
 	"millrace/internal/formats/podflag"
 )
 
@@ -25,7 +25,7 @@ type Credential struct {
 
 // NewCredential describes a Secret without its data. ok is false if the pod can ignore the Secret.
 func NewCredential(name string, secret *corev1.Secret, requireKnownHosts bool) (c Credential, ok bool) {
-	c = Credential{name, objectstate.LoginFlags(secret), lacksKnownHosts(secret)}
+	c = Credential{name, loginflags.For(secret), lacksKnownHosts(secret)}
 	return c, len(c.Flags) > 0 || c.NoKnownHosts && requireKnownHosts
 }
 

@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"millrace/internal/formats/objectstate"
+	"millrace/internal/formats/loginflags"
 )
 
 // FuzzSecretAnnotations checks that each Secret annotation reaches the entrypoint unchanged, as one SECRET=VALUE argument.
@@ -17,7 +17,7 @@ func FuzzSecretAnnotations(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key, value, other, text, kind string) {
 		secret := &corev1.Secret{Name: "s", Annotations: map[string]string{key: value, other: text},
 			Type: corev1.SecretType(kind)}
-		flags := objectstate.LoginFlags(secret)
+		flags := loginflags.For(secret)
 		if len(flags)%2 != 0 {
 			t.Fatalf("%q", flags)
 		}

@@ -1,4 +1,6 @@
-package objectstate
+// Package loginflags turns a ServiceAccount's Secrets into flags for the entrypoint and for transfer. It is separate from package podflag,
+// because the entrypoint must not link the Kubernetes API types.
+package loginflags
 
 import (
 	"slices"
@@ -15,8 +17,8 @@ const (
 	dockerAnnotationPrefix = "tekton.dev/docker-"
 )
 
-// LoginFlags returns the entrypoint flags for a ServiceAccount's Secret, or nil if steps cannot use it.
-func LoginFlags(secret *corev1.Secret) []string {
+// For returns the entrypoint flags for a ServiceAccount's Secret, or nil if steps cannot use it.
+func For(secret *corev1.Secret) []string {
 	var flags []string
 	add := func(flag, prefix string) {
 		var urls []string
