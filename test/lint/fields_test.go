@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -68,7 +67,7 @@ func TestFieldTableListsEveryAPIFieldOnce(t *testing.T) {
 	}
 }
 
-// Each row of testdata/fields.md must name an existing test, or a golden-file case that contains the row's API fields.
+// Each row of testdata/fields.md must name an existing test, or a transcript that contains the row's API fields.
 func TestEveryListedAPIFieldCitesATestThatCoversIt(t *testing.T) {
 	tests := testNames(t)
 	for _, r := range rowsOfDocs(t) {
@@ -78,32 +77,17 @@ func TestEveryListedAPIFieldCitesATestThatCoversIt(t *testing.T) {
 			}
 			continue
 		}
-		golden, err := readGoldenCase(r.coveredBy)
+		transcript, err := os.ReadFile(filepath.Join("../..", r.coveredBy))
 		if err != nil {
 			t.Errorf("%s %v: %v", r.kind, r.fields, err)
 			continue
 		}
 		for _, field := range r.fields {
-			if !regexp.MustCompile(`(?m)\b`+field+`\b:`).Match(golden) && field != "status" {
-				t.Errorf("%s.%s: the golden-file case %s does not contain the field", r.kind, field, r.coveredBy)
+			if !regexp.MustCompile(`(?m)\b`+field+`\b:`).Match(transcript) && field != "status" {
+				t.Errorf("%s.%s: the transcript %s does not contain the field", r.kind, field, r.coveredBy)
 			}
 		}
 	}
-}
-
-// readGoldenCase returns the input and expected output of a golden-file test case. If name ends in .txt, that one file holds both.
-func readGoldenCase(name string) (text []byte, err error) {
-	if filepath.Ext(name) == ".txt" {
-		return os.ReadFile(filepath.Join("../..", name))
-	}
-	for _, dir := range []string{"internal/engine/taskrun/testdata/stories", "internal/engine/pipelinerun/testdata/plans"} {
-		in, errIn := os.ReadFile(filepath.Join("../..", dir, name+".yaml"))
-		out, errOut := os.ReadFile(filepath.Join("../..", dir, name+".golden"))
-		if err = errors.Join(errIn, errOut); err == nil {
-			return slices.Concat(in, out), nil
-		}
-	}
-	return nil, err
 }
 
 func collectFields(goType reflect.Type, fields map[string]bool) {

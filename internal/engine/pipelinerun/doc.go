@@ -45,5 +45,5 @@
 // depend on them. The status may skip states that a child passes between two reconciles.
 // The package starts no goroutines, and Reconcile blocks only on the API server.
 //
-// The golden files in testdata/plans specify the planner. The other folders of testdata hold transcripts.
+// The transcripts in testdata specify the reconciler.
 package pipelinerun
