@@ -38,7 +38,7 @@ func table() []File {
 		{Path: ".gitconfig", uses: CopiedToHome},
 		{Path: ".git-credentials", uses: CopiedToHome | BlocksCache | NotDownloaded | NotUploaded},
 		{Path: ".ssh", IsDir: true, uses: CopiedToHome | NotUploaded},
-		{Path: ".ssh/id_*", uses: BlocksCache | NotDownloaded},
+		{Path: ".ssh/*", uses: BlocksCache | NotDownloaded}, // a key that the user mounts can have any name
 
 		// Only users and their tools write these.
 		{Path: ".netrc", uses: BlocksCache | NotUploaded},

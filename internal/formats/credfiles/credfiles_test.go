@@ -23,7 +23,8 @@ func TestExpressionMatchesOnlyTheFilesOfItsUse(t *testing.T) {
 	}{
 		{use: NotDownloaded, path: ".ssh/id_rsa", want: true},
 		{use: NotDownloaded, path: ".ssh/id_rsa/notes"},
-		{use: NotDownloaded, path: ".ssh/known_hosts"},
+		{use: NotDownloaded, path: ".ssh/deploy_key", want: true},
+		{use: BlocksCache, path: ".ssh/deploy_key", want: true},
 		{use: NotUploaded, path: ".ssh/known_hosts", want: true},
 		{use: NotUploaded, path: ".ssh"},
 		{use: NotUploaded, path: ".npmrc", want: true},
