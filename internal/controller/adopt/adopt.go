@@ -22,8 +22,8 @@ import (
 	"millrace/crds"
 	"millrace/handler"
 	"millrace/indexer"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/controller/runs"
-	"millrace/internal/engine/rejection"
 	"millrace/reconcile"
 	"millrace/reconcile/call"
 	"millrace/wire"
@@ -122,7 +122,7 @@ func (a *Adopter) reconcileRun(ctx context.Context, cache runs.Active, kind stri
 	case err == nil:
 		klog.FromContext(ctx).Info("Took over a run", "resource", run.resource, "run", key)
 		return 0, nil
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		return retryRejectedAfter, a.handleRejection(ctx, kind, run, err)
 	default:
 		return 0, fmt.Errorf("take over %s %s: %w", kind, key, err)

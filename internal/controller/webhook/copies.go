@@ -1,18 +1,13 @@
 package webhook
 
 import (
-	"regexp"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
 	"millrace/internal/api/defaulting"
+	"millrace/internal/formats/runmessage"
 	"millrace/internal/formats/velero"
 )
-
-// controllerCancelMessage matches the spec.statusMessage that the controller sets when it cancels a run. There are three cases:
-// a newer run in the same concurrency group supersedes the run, a PipelineRun cancels its TaskRun or CustomRun, or the run was restored.
-var controllerCancelMessage = regexp.MustCompile(`^(Superseded by "|(Task|Custom)Run cancelled as |the Velero restore ")`)
 
 // dropCopiedState removes controller-written messages and annotations from a new run that was copied from an older run.
 // For example, the Dashboard and tkn clear spec.status when they copy a cancelled run, but leave the cancellation message.
@@ -22,11 +17,11 @@ func dropCopiedState(object metav1.Object) {
 	}
 	switch run := object.(type) {
 	case *crds.TaskRun:
-		if !run.IsCancelled() && controllerCancelMessage.MatchString(string(run.Spec.StatusMessage)) {
+		if !run.IsCancelled() && runmessage.IsFromController(string(run.Spec.StatusMessage)) {
 			run.Spec.StatusMessage = ""
 		}
 	case *crds.CustomRun:
-		if run.Spec.Status == "" && controllerCancelMessage.MatchString(string(run.Spec.StatusMessage)) {
+		if run.Spec.Status == "" && runmessage.IsFromController(string(run.Spec.StatusMessage)) {
 			run.Spec.StatusMessage = ""
 		}
 	case *crds.PipelineRun:

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/beside"
 	"millrace/internal/engine/pipelinerun/dag"
 	"millrace/internal/engine/pipelinerun/planner"
@@ -114,7 +115,7 @@ func (p *Pass) handleCreateResult(name string, err error) (replan bool, _ error)
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return false, nil
-	case call.IsAnswer(err), rejection.WebhookAway(err):
+	case call.IsAnswer(err), kubetext.IsWebhookUnavailable(err):
 		p.Rejected[name] = err
 		return true, nil
 	default:

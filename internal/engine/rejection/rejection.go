@@ -19,6 +19,3 @@ func MayBeLifted(err error) bool {
 	isTransient := apierrors.IsConflict(err) || kubetext.IsWebhookUnavailable(err)
 	return isDenied || lacksNamespace || isTransient
 }
-
-// WebhookAway is [kubetext.IsWebhookUnavailable].
-func WebhookAway(err error) bool { return kubetext.IsWebhookUnavailable(err) }

@@ -5,15 +5,17 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"millrace/internal/base/kubetext"
 )
 
 // An unreachable admission webhook causes a 500. Unlike other 500s, it counts as a temporary rejection of the request.
 func TestUnavailableWebhookIsRetryable(t *testing.T) {
 	away := statusError(500, "InternalError", `Internal error occurred: failed calling webhook "policy.example.com": connection refused`)
-	if !WebhookAway(away) || !MayBeLifted(away) {
+	if !kubetext.IsWebhookUnavailable(away) || !MayBeLifted(away) {
 		t.Error("an unavailable webhook is not classified as a temporary rejection")
 	}
-	if broken := statusError(500, "InternalError", "Internal error occurred: etcdserver: no leader"); WebhookAway(broken) || MayBeLifted(broken) {
+	if broken := statusError(500, "InternalError", "Internal error occurred: etcdserver: no leader"); kubetext.IsWebhookUnavailable(broken) || MayBeLifted(broken) {
 		t.Error("an etcd error is classified as a rejection")
 	}
 }

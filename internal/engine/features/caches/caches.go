@@ -15,8 +15,8 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/rejection"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
@@ -136,8 +136,8 @@ func reviseCreation(pl *planner.Planner, p planner.Plan) planner.Plan {
 // dropCaches makes the next plan try a pod without caches, if their containers and volumes could be why a pod was rejected.
 // A later reconcile tries them again.
 func dropCaches(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
-	isTemporary := rejection.WebhookAway(err) || planner.IsOutage(err)
-	mayBeAboutContent := planner.IsQuotaExceeded(err) || planner.MayRejectImageVolume(err) || apierrors.IsRequestEntityTooLargeError(err)
+	isTemporary := kubetext.IsWebhookUnavailable(err) || planner.IsOutage(err)
+	mayBeAboutContent := kubetext.IsQuotaExceeded(err) || planner.MayRejectImageVolume(err) || apierrors.IsRequestEntityTooLargeError(err)
 	if !status.HasContainer(rejected, layout.SaveContainer) || isTemporary || !mayBeAboutContent {
 		return false
 	}

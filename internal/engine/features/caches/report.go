@@ -13,6 +13,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/engine/taskrun/status"
 	"millrace/internal/engine/taskrun/transfer"
 	"millrace/internal/formats/buildcache"
@@ -86,8 +87,7 @@ func savesAfterFailure(pod *corev1.Pod, use buildcache.Use) bool {
 
 // evictedForStorage reports whether the kubelet evicted the pod for exceeding a limit that restored files count toward.
 func evictedForStorage(pod *corev1.Pod) bool {
-	return pod.Status.Reason == status.ReasonEvicted &&
-		(strings.Contains(pod.Status.Message, "Usage of EmptyDir volume") || strings.Contains(pod.Status.Message, "Pod ephemeral local storage usage"))
+	return pod.Status.Reason == status.ReasonEvicted && kubetext.ExceedsPodStorageLimit(pod.Status.Message)
 }
 
 // blameCache returns the entry that keeps a cache from failing later tasks too, if it may have filled a volume of the failed pod.

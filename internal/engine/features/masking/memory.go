@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/taskrun"
 	"millrace/internal/engine/taskrun/planner"
@@ -62,7 +63,7 @@ func dropRoom(p *taskrun.Pass, rejected *corev1.Pod, err error) bool {
 		limit := c.Resources.Limits.Memory().Value()
 		return slices.Contains(c.Args, podflag.Mask) && limit > filterBytes && limit <= smallLimitBytes+filterBytes
 	}
-	mayBeAboutLimits := planner.IsQuotaExceeded(err) || planner.MayRejectImageVolume(err)
+	mayBeAboutLimits := kubetext.IsQuotaExceeded(err) || planner.MayRejectImageVolume(err)
 	hasRaisedLimit := slices.ContainsFunc(slices.Concat(rejected.Spec.InitContainers, rejected.Spec.Containers), mayBeRaised)
 	if bool(notes.Get[roomRejected](p.Notes)) || !mayBeAboutLimits || !hasRaisedLimit {
 		return false

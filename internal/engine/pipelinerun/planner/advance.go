@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/base/notes"
 	"millrace/internal/engine/pipelinerun/check"
 	"millrace/internal/engine/pipelinerun/children"
@@ -261,12 +262,13 @@ const pvcGracePeriod = time.Minute
 // shouldRetryPVC reports whether to retry a rejected PVC create. Only the run's timeouts limit the
 // wait for quota or for the end of an outage. A LimitRange or a policy gets pvcGracePeriod.
 func shouldRetryPVC(err error, run *crds.PipelineRun, now time.Time) bool {
-	temporary := slices.ContainsFunc([]string{"exceeded quota", "status unknown for quota", "being terminated", "cannot create resource"},
-		func(phrase string) bool {
-			return apierrors.IsForbidden(err) && strings.Contains(err.Error(), phrase)
-		})
-	return temporary || apierrors.IsConflict(err) || apierrors.IsUnauthorized(err) || rejection.WebhookAway(err) ||
-		rejection.MayBeLifted(err) && !runinfo.HasElapsed(run.Status.StartTime, pvcGracePeriod, now)
+	awaitsQuota := kubetext.IsQuotaExceeded(err) || kubetext.IsQuotaUnknown(err)
+	lacksAccess := apierrors.IsUnauthorized(err) || kubetext.LacksCreatePermission(err) || kubetext.IsNamespaceTerminating(err)
+	isTransient := apierrors.IsConflict(err) || kubetext.IsWebhookUnavailable(err)
+	if awaitsQuota || lacksAccess || isTransient {
+		return true
+	}
+	return rejection.MayBeLifted(err) && !runinfo.HasElapsed(run.Status.StartTime, pvcGracePeriod, now)
 }
 
 func backoffSinceLastTransition(run *crds.PipelineRun, now time.Time) time.Duration {

@@ -121,12 +121,6 @@ func isQuotaConflict(err error) bool {
 	return s.Reason == metav1.StatusReasonConflict && s.Details != nil && s.Details.Kind == "resourcequotas"
 }
 
-// IsQuotaExceeded is [kubetext.IsQuotaExceeded].
-func IsQuotaExceeded(err error) bool { return kubetext.IsQuotaExceeded(err) }
-
-// IsPodSecurityViolation is [kubetext.IsPodSecurityViolation].
-func IsPodSecurityViolation(err error) bool { return kubetext.IsPodSecurityViolation(err) }
-
 // MayRejectImageVolume reports whether the image volume could be why a pod was rejected. Policy
 // messages are free text, so the caller must confirm by creating a pod without that volume.
 func MayRejectImageVolume(err error) bool {

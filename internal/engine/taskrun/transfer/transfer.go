@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/base/notes"
-	"millrace/internal/engine/taskrun/planner"
 	"millrace/internal/engine/taskrun/pod"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/podflag"
@@ -65,7 +65,7 @@ func AvoidRoot(n *notes.Set, rejected *corev1.Pod, err error) bool {
 	asksForRoot := func(c corev1.Container) bool {
 		return (c.Name == layout.PullContainer || c.Name == layout.RestoreContainer) && !*c.SecurityContext.RunAsNonRoot
 	}
-	if !planner.IsPodSecurityViolation(err) || !slices.ContainsFunc(rejected.Spec.InitContainers, asksForRoot) {
+	if !kubetext.IsPodSecurityViolation(err) || !slices.ContainsFunc(rejected.Spec.InitContainers, asksForRoot) {
 		return false
 	}
 	n.Put(rootRejected(true))

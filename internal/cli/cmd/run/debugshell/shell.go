@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +22,7 @@ import (
 	"k8s.io/client-go/util/exec"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/logs"
@@ -184,7 +184,7 @@ func (s *Shell) debug(ctx context.Context, c cluster.Container) {
 func (s *Shell) callIfPaused(ctx context.Context, c cluster.Container, command string) (paused bool, err error) {
 	_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, 15*time.Second, true, func(context.Context) (bool, error) {
 		err = s.Call(ctx, c, nil, nil, command)
-		if paused = err == nil; err != nil && (notPaused.MatchString(err.Error()) || s.hasEnded(ctx, c)) {
+		if paused = err == nil; err != nil && (isNotPaused(err) || s.hasEnded(ctx, c)) {
 			err = nil
 		}
 		return err == nil || apierrors.IsForbidden(err), nil
@@ -192,8 +192,10 @@ func (s *Shell) callIfPaused(ctx context.Context, c cluster.Container, command s
 	return paused, err
 }
 
-// notPaused matches the errors that mean a step has resumed or ended. They come from the helper program, the kubelet and the API server.
-var notPaused = regexp.MustCompile(`not paused|container not found|in a completed pod`)
+// isNotPaused reports whether a call failed because the step has resumed or ended.
+func isNotPaused(err error) bool {
+	return strings.Contains(err.Error(), "not paused") || kubetext.IsExecTargetGone(err)
+}
 
 func (s *Shell) hasEnded(ctx context.Context, c cluster.Container) bool {
 	pod, err := cluster.Get[corev1.Pod](ctx, s.Client, "pods", c.Pod)

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/cmd/run/debugshell"
 	"millrace/internal/cli/cmd/run/helperpod"
 	"millrace/internal/cli/command"
@@ -77,19 +77,16 @@ func (e *execution) isDone(ctx context.Context) bool {
 	return done
 }
 
-// missingSecret matches the kubelet's message about a Secret that a variable or a volume needs.
-var missingSecret = regexp.MustCompile(`\bsecrets? "([a-z0-9.-]+)" not found`)
-
 // hint is the logs.Config.Hint of millrace run. It only offers to end a wait for a volume, because another program may yet create a Secret.
 func (e *execution) hint(message string) string {
 	var advice []string
-	if match := missingSecret.FindStringSubmatch(message); match != nil {
-		advice = append(advice, fmt.Sprintf("Create the Secret %q", match[1]))
-		if named, _ := findName(e.plan.Run, match[1]); named { // --secret does not reach a Task in the cluster
-			advice[0] += ", or pass each of its keys to millrace run with --secret " + match[1] + "/KEY=env:VARIABLE"
+	if secret, ok := kubetext.MissingSecret(message); ok {
+		advice = append(advice, fmt.Sprintf("Create the Secret %q", secret))
+		if named, _ := findName(e.plan.Run, secret); named { // --secret does not reach a Task in the cluster
+			advice[0] += ", or pass each of its keys to millrace run with --secret " + secret + "/KEY=env:VARIABLE"
 		}
 	}
-	if strings.Contains(message, "FailedMount") {
+	if kubetext.QuotesMountWarning(message) {
 		advice = append(advice, "The task waits for that volume until it times out; to give up, press Ctrl-C or run millrace cancel "+e.client.Argument(e.run))
 	}
 	return strings.Join(advice, ". ")

@@ -136,13 +136,13 @@ func TestUploadReportsARetriedPushOnce(t *testing.T) {
 		s, f, run := newTestExecution(t)
 		run.Annotations[crds.AnnotationWorkspaceRepository] = own
 		s.client.Exec = func(ctx context.Context, c cluster.Container, streams remotecommand.StreamOptions, args ...string) error {
-			f.helperStatus = `{"conditions":[{"type":"Succeeded","status":"Unknown","message":"the push is retrying: HTTP 503"}]}`
+			f.helperStatus = `{"conditions":[{"type":"Succeeded","status":"Unknown","message":"\"workspace-push\" is retrying after an error: HTTP 503"}]}`
 			return f.exec(ctx, c, streams, append(args, "missing")...)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err := s.start(ctx)
-		if got := f.stderr.String(); err == nil || strings.Count(got, "-- The upload is waiting: the push is retrying: HTTP 503\n") != 1 {
+		if got := f.stderr.String(); err == nil || strings.Count(got, "-- The upload is waiting: \"workspace-push\" is retrying after an error: HTTP 503\n") != 1 {
 			t.Errorf("got %v, and printed %q", err, got)
 		}
 	})

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"millrace/crds"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/logs"
 	"millrace/reconcile/call"
@@ -113,7 +114,7 @@ func (r Runner) explainClaim(ctx context.Context, name string, waited time.Durat
 		switch {
 		case class == "" && event.Reason == "FailedBinding":
 			return noClass, true
-		case !provisioning && event.Reason == "ProvisioningFailed" && strings.Contains(event.Message, fmt.Sprintf("%q not found", class)):
+		case !provisioning && kubetext.IsStorageClassMissing(*event, class):
 			return fmt.Sprintf("StorageClass %q of PVC %q does not exist; create it, or %s", class, name, fix), true
 		// Report a warning event only after a delay, because a provisioner often succeeds on its next attempt.
 		case event.Type == corev1.EventTypeWarning && waited >= storagePatience:

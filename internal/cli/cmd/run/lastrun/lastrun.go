@@ -24,6 +24,7 @@ import (
 	"millrace/internal/cli/lint"
 	"millrace/internal/cli/runspec"
 	"millrace/internal/cli/worktree"
+	"millrace/internal/formats/runmessage"
 )
 
 const (
@@ -169,7 +170,7 @@ func cannotSelectf(format string, args ...any) error {
 // because the user may have cancelled the run in order to stop that task.
 func update(failed []string, run *describe.Summary) []string {
 	record := func(name string, t *describe.Task) {
-		timedOut := run.Reason == string(crds.PipelineRunReasonTimedOut) || strings.Contains(t.Message, crds.TimedOutSuffix)
+		timedOut := run.Reason == string(crds.PipelineRunReasonTimedOut) || runmessage.SaysParentTimedOut(t.Message)
 		switch {
 		case t.State == describe.Failed, t.State == describe.Cancelled && timedOut:
 			if !slices.Contains(failed, name) {

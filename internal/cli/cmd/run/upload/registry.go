@@ -13,6 +13,7 @@ import (
 	"millrace/crds"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/runspec"
+	"millrace/internal/formats/runmessage"
 )
 
 // This file handles workspaces whose files are stored in an OCI registry instead of a PVC. The helper TaskRun treats them as any task does:
@@ -62,7 +63,7 @@ func (u Uploader) push(ctx context.Context, c cluster.Container, registry crds.R
 		if helper.IsFailed() {
 			return false, fmt.Errorf("push the uploaded files: %s", helper.Succeeded().Message)
 		}
-		if message := helper.Succeeded().Message; message != reported && strings.Contains(message, " is retrying") {
+		if message := helper.Succeeded().Message; message != reported && runmessage.TransferRetrying.Starts(message) {
 			reported = message
 			u.Printf("-- The upload is waiting: %s\n", message)
 		}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,6 +18,7 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/base/collect"
+	"millrace/internal/base/kubetext"
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/cmd/run/plan"
 	"millrace/internal/cli/runspec"
@@ -176,7 +176,7 @@ func (v *Volumes) createClaim(ctx context.Context, run metav1.Object, claim *cor
 	claim.OwnerReferences = runspec.OwnedBy(run)
 	post := func(context.Context) (bool, error) {
 		err = v.API.Post().Namespace(v.Namespace).Resource(cluster.ResourceClaims).Body(claim).Do(ctx).Error()
-		return !exceedsQuota(err), nil
+		return !kubetext.IsQuotaExceeded(err), nil
 	}
 	if done, _ := post(ctx); !done {
 		if v.needsSweep { // the new PVC matters more than a seed
@@ -188,7 +188,7 @@ func (v *Volumes) createClaim(ctx context.Context, run metav1.Object, claim *cor
 		}
 		_ = wait.PollUntilContextTimeout(ctx, 250*time.Millisecond, quotaDelay, false, post)
 	}
-	if exceedsQuota(err) {
+	if kubetext.IsQuotaExceeded(err) {
 		return fmt.Errorf("create a PVC: %w\n%s", err, v.quotaAdvice(ctx, run))
 	} else if err != nil {
 		return fmt.Errorf("create a PVC: %w", err)
@@ -205,10 +205,6 @@ func (v *Volumes) deleteExpiredSeeds(ctx context.Context) (deleted bool) {
 		}
 	}
 	return v.deleteClaims(ctx, expired, "")
-}
-
-func exceedsQuota(err error) bool {
-	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
 }
 
 // quotaAdvice returns advice for a user whose PVC quota is exhausted. The advice names the other runs that own PVCs.
