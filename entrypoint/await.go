@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"millrace/internal/formats/podflag"
+	"millrace/internal/formats/steplog"
 )
 
 // lateValues hold what the controller did not know when it created a prestarted pod. They are final:
@@ -47,7 +48,7 @@ func runAwait(args []string) int {
 	if err == nil {
 		return runStep(final, signals)
 	}
-	logf("not starting the step: %v", err)
+	logf(steplog.NotStarting+"the step: %v", err)
 	_ = s.layout.markContainerStarted() // the error is ignored, because the step fails anyway
 	return s.recordExit(exitForWaitError(err))
 }

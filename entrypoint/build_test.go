@@ -42,7 +42,9 @@ func TestEntrypointImportsNoThirdPartyOrNetworkPackages(t *testing.T) {
 	out, err := list.Output()
 	must(t, err)
 	// What these import is listed too.
-	allowed := []string{"base/collect", "formats/buildtools", "formats/credfiles", "formats/logcipher", "formats/podflag", "formats/redirect"}
+	allowed := []string{
+		"base/collect", "formats/buildtools", "formats/credfiles", "formats/logcipher", "formats/podflag", "formats/redirect", "formats/steplog",
+	}
 	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSpace(line)
 		switch {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"millrace/internal/formats/podflag"
+	"millrace/internal/formats/steplog"
 )
 
 // A debugger pauses a step for the user, at Tekton's breakpoints or for millrace run --debug.
@@ -58,8 +59,7 @@ func (d *debugger) pauseAfterFailure(exit stepExit, signals <-chan os.Signal) st
 	state := strings.Join(append([]string{d.layout.workingDir}, os.Environ()...), "\x00")
 	err := writeNewFile(filepath.Join(d.pauseDir, "state"), state, 0o600)
 	if err == nil {
-		// The CLI detects a paused step by the start of this log message; see logs.PauseMessage.
-		logf("paused for debugging after exit code %d", exit.exitCode&0xff)
+		logf(steplog.Paused+" after exit code %d", exit.exitCode&0xff)
 		err = awaitFiles(signals, filepath.Join(d.pauseDir, "resume"))
 	}
 	switch {

@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"os"
+
+	"millrace/internal/formats/steplog"
 )
 
 // The entrypoint's exit codes. As in Tekton, a command that cannot start gives exitFailed.
@@ -62,5 +64,5 @@ func runInstall(args []string) int {
 
 // logf writes to the step's log, with a prefix to distinguish it from the command's output.
 func logf(format string, args ...any) {
-	fmt.Fprintf(os.Stderr, "entrypoint: "+format+"\n", args...)
+	fmt.Fprintf(os.Stderr, steplog.Prefix+format+"\n", args...)
 }

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"millrace/internal/formats/steplog"
 )
 
 // Values of the entry "Reason" in the termination message.
@@ -87,7 +89,7 @@ func exitWithoutCommand(code int, reason string) stepExit {
 func (s *stepRunner) run(signals <-chan os.Signal) int {
 	s.layout.workingDir, _ = syscall.Getwd() // read it before waiting, because an earlier step may delete the directory; empty on error
 	if err := s.masker.start(s.process.isHermetic(), signals); err != nil {
-		logf("not starting the step: %v", err) // the command may contain a secret
+		logf(steplog.NotStarting+"the step: %v", err) // the command may contain a secret
 		if err = errors.Join(err, s.layout.markContainerStarted()); !errors.As(err, new(waitInterruptedError)) {
 			err = errors.Join(err, s.waitUntilRunnable(signals)) // fail only after the earlier steps
 		}
@@ -95,7 +97,7 @@ func (s *stepRunner) run(signals <-chan os.Signal) int {
 	}
 	err := errors.Join(s.credentials.setUp(&s.layout), s.repositories.redirectGit(), s.layout.markContainerStarted(), s.waitUntilRunnable(signals))
 	if err != nil {
-		logf("not starting %s: %v", s.process.command[0], err)
+		logf(steplog.NotStarting+"%s: %v", s.process.command[0], err)
 		return s.recordExit(s.masker.stop(exitForWaitError(err), 0, s.message.path))
 	}
 	s.results.recordStart()

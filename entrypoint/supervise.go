@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"millrace/internal/formats/podflag"
+	"millrace/internal/formats/steplog"
 )
 
 // exitStartError is what container runtimes report for a command that cannot start.
@@ -76,7 +77,7 @@ func (s sidecarSupervisor) runControlled(signals <-chan os.Signal) (code int) {
 		err = errors.Join(syscall.Fchmod(lock, 0o644), syscall.Flock(lock, syscall.LOCK_EX))
 	}
 	if err != nil {
-		logf("not starting the sidecar: %v", err)
+		logf(steplog.NotStarting+"the sidecar: %v", err)
 		return exitStartError
 	}
 	// Check only while holding the lock. A container that starts or restarts this late must not write during the push.
@@ -98,14 +99,14 @@ func (s sidecarSupervisor) run(signals <-chan os.Signal) int {
 	if s.maskArgs != nil {
 		filter, err := startLogFilter(s.maskArgs)
 		if err != nil {
-			logf("not starting the sidecar: %v", err)
+			logf(steplog.NotStarting+"the sidecar: %v", err)
 			return exitStartError
 		}
 		defer filter.stop(nil, 0)
 	}
 	pid, err := startInThisGroup(s.command)
 	if err != nil {
-		logf("not starting %s: %v", s.command[0], err)
+		logf(steplog.NotStarting+"%s: %v", s.command[0], err)
 		return exitStartError
 	}
 	code, stopped := s.wait(pid, signals)
@@ -204,7 +205,7 @@ func whenCreated(file string) <-chan error {
 // reportExitCode puts the exit code in front of the command's own termination message. The
 // controller parses that line.
 func (s sidecarSupervisor) reportExitCode(code int) error {
-	line := fmt.Sprintf("stopped after the steps with exit code %d\n", code)
+	line := fmt.Sprintf("%s%d\n", steplog.SidecarStopped, code)
 	message, _ := readRegularFile(s.terminationPath, maxKubernetesObjectBytes) // most commands write no message
 	message = message[max(0, len(message)+len(line)-maxMessageBytes):]         // the kubelet keeps only the end of a longer file
 	return os.WriteFile(s.terminationPath, append([]byte(line), message...), 0o666)

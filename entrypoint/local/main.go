@@ -33,6 +33,7 @@ import (
 
 	"millrace/internal/files/uploads"
 	"millrace/internal/formats/redirect"
+	"millrace/internal/formats/steplog"
 )
 
 // pauseDir is the value of the entrypoint's flag -pause_dir.
@@ -112,7 +113,7 @@ func debug(command, advice, pauseDir string) error {
 	stateFile := filepath.Join(pauseDir, "state")
 	state, err := os.ReadFile(stateFile)
 	if err != nil {
-		return fmt.Errorf("this step is not paused: %w", err)
+		return fmt.Errorf("this step is %s: %w", steplog.NotPaused, err)
 	}
 	switch command {
 	case "continue":

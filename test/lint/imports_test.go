@@ -42,7 +42,7 @@ var layers = map[string][]string{
 	"internal/formats":    {"crds"},
 	"internal/api":        {"crds", "internal/formats"},
 	"internal/network":    {},
-	"internal/files":      {"internal/network"},
+	"internal/files":      {"internal/formats", "internal/network"},
 	"entrypoint":          {"crds", "internal/formats", "internal/api", "internal/network", "internal/files"},
 	"internal/engine":     withStages("crds", "internal/formats", "internal/api", "internal/network"),
 	"internal/remote":     {"reconcile", "crds", "internal/formats", "internal/api", "internal/network", "internal/engine"},

@@ -72,7 +72,8 @@ func tidy(cache, prefix string) (latest string) {
 	for name, at := range used {
 		superseded := strings.HasPrefix(name, prefix) || strings.HasPrefix(filepath.Base(name), temporaryPrefix)
 		age := time.Since(at)
-		if isUnused := age > abandonedAge || superseded && age > supersededAge; name != latest && isUnused {
+		isUnused := age > abandonedAge || superseded && age > supersededAge
+		if name != latest && isUnused {
 			_ = os.RemoveAll(name) // the next build tries again
 		}
 	}

@@ -16,13 +16,14 @@ import (
 
 	"millrace/crds"
 	"millrace/internal/formats/retrywait"
+	"millrace/internal/formats/steplog"
 )
 
 // PauseMessage starts the line that the entrypoint logs when a failed step pauses for millrace run --debug.
-const PauseMessage = "entrypoint: paused for debugging"
+const PauseMessage = steplog.Prefix + steplog.Paused
 
 // NotStartedMessage starts the line that the entrypoint logs in place of running a step.
-const NotStartedMessage = "entrypoint: not starting "
+const NotStartedMessage = steplog.Prefix + steplog.NotStarting
 
 var errPodGone = errors.New("is gone")
 

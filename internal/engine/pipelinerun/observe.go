@@ -326,7 +326,8 @@ func (p *Pass) prefetchResults(ctx context.Context) {
 			continue
 		}
 		run, found, err := p.r.parts.Caches.TaskRun(p.Named(child.Name))
-		if isCached := found && err == nil; isCached && run.IsDone() && run.UID == child.Child.UID {
+		isCached := found && err == nil
+		if isCached && run.IsDone() && run.UID == child.Child.UID {
 			if results, err := p.taskRunResults(ctx, &run); err == nil {
 				p.Results[child.Name] = results
 			}

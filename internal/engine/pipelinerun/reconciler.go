@@ -128,7 +128,8 @@ func (p *Pass) planAndTrace(ctx context.Context) planner.Plan {
 	config.Check.Rules.IgnoreInvalidAnnotations = validation.InFlight(p.Run)
 	next := planner.Next(p.Observation, time.Now(), config)
 	noop := len(next.Actions) == 0 && !planner.HasLookups(next)
-	if isIdle := noop && next.Requeue == 0; isIdle && p.Run.IsDone() && !p.HasRunningChildren() {
+	isIdle := noop && next.Requeue == 0
+	if isIdle && p.Run.IsDone() && !p.HasRunningChildren() {
 		p.r.store.with(p.Key, func(record *runRecord) { record.completedVersion = p.Run.ResourceVersion })
 	}
 	klog.FromContext(ctx).V(4).Info("Planned", "plan", next)

@@ -111,7 +111,8 @@ func (s *runStore) save(key types.NamespacedName, p *Pass) {
 	var decoded *decodedRun
 	var scheduling controls.Scheduling
 	// Keep a decoded copy only if this controller manages the run. Other runs are not reconciled on completion, so their copy would leak.
-	if isDecoded := p.Run != nil && p.DecodeErr == nil; isDecoded && p.isManaged() && !p.Run.IsDone() {
+	isDecoded := p.Run != nil && p.DecodeErr == nil
+	if isDecoded && p.isManaged() && !p.Run.IsDone() {
 		decoded = &decodedRun{
 			run: p.Run, dagIndex: p.Index, childSnapshots: p.childSnapshots, confirmedByAPIServer: p.Confirmed, deletedChildren: p.Gone,
 			untraced: p.Untraced, allChildrenKnown: p.AllChildrenKnown, childRejected: p.childRejected, kept: p.Kept,

@@ -371,7 +371,8 @@ func substituteTree(r Replacer, tree any) any {
 		// Sort the keys so that invalid references are reported in a deterministic order.
 		for _, key := range slices.Sorted(maps.Keys(node)) {
 			list, isList := node[key].([]any)
-			if acceptsArrays := key == "command" || key == "args" || key == "values"; isList && acceptsArrays {
+			acceptsArrays := key == "command" || key == "args" || key == "values"
+			if isList && acceptsArrays {
 				node[key] = expandArrays(r.In(key), list)
 				continue
 			}

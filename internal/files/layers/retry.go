@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/v1/remote"
+
+	"millrace/internal/formats/steplog"
 )
 
 // The delay before a retry starts at one second and doubles.
@@ -47,7 +49,7 @@ func (r *Repository) retryOperation(ctx context.Context, op operation, try func(
 		if !again {
 			return err
 		}
-		r.logf("retrying in %s: %s", delay, oneLine(err.Error()))
+		r.logf(steplog.Retrying+"%s: %s", delay, oneLine(err.Error()))
 		select {
 		case <-time.After(delay):
 			waited += delay

@@ -14,6 +14,7 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/runwarning"
+	"millrace/internal/formats/steplog"
 )
 
 // A pullReport is the termination message of a successful pull.
@@ -87,7 +88,7 @@ func withPushReport(run *crds.TaskRun, status crds.TaskRunStatus, report pushRep
 // lastRetryCause finds the last line of the form "retrying in DELAY: CAUSE" in a container's log. It returns CAUSE, or "" if there is no such line.
 func lastRetryCause(log []byte) (cause string) {
 	for line := range strings.Lines(string(log)) {
-		if rest, ok := strings.CutPrefix(line, "retrying in "); ok {
+		if rest, ok := strings.CutPrefix(line, steplog.Retrying); ok {
 			_, cause, _ = strings.Cut(rest, ": ")
 		}
 	}

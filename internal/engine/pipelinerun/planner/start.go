@@ -277,7 +277,8 @@ func (p *Planner) storeDefinitionActions() []Action {
 	var actions []Action
 	// If the controller crashes before the run starts, the stored Pipeline still matches the stored Tasks. A nested run's parent stores its Pipeline.
 	ref, doc := runinfo.PipelineRef(p.Run), p.Lookup.Document
-	if needsPin := doc != nil && !p.Lookup.Pinned; needsPin && ref != nil && !runinfo.IsNested(p.Run) {
+	needsPin := doc != nil && !p.Lookup.Pinned
+	if needsPin && ref != nil && !runinfo.IsNested(p.Run) {
 		actions = append(actions, StoreDefinition(p.Run, ref.ResolverRef, *doc, p.Now)) // not shared, because it often changes with each commit
 	}
 	var pins []resolution.Pin

@@ -14,6 +14,7 @@ import (
 	"millrace/internal/engine/taskrun/failure"
 	"millrace/internal/formats/layout"
 	"millrace/internal/formats/runmessage"
+	"millrace/internal/formats/steplog"
 )
 
 // sidecarStatuses returns the statuses of the task's sidecars, in the order of the pod's spec.
@@ -197,7 +198,7 @@ func supervisedSidecarState(state corev1.ContainerState) corev1.ContainerState {
 		return state
 	}
 	line, message, _ := strings.Cut(state.Terminated.Message, "\n")
-	number, reported := strings.CutPrefix(line, "stopped after the steps with exit code ")
+	number, reported := strings.CutPrefix(line, steplog.SidecarStopped)
 	code, err := strconv.ParseUint(number, 10, 8)
 	if !reported || err != nil {
 		return state

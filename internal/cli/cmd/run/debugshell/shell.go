@@ -26,6 +26,7 @@ import (
 	"millrace/internal/cli/cluster"
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/logs"
+	"millrace/internal/formats/steplog"
 )
 
 // A Shell opens the shells of one run, one at a time.
@@ -194,7 +195,7 @@ func (s *Shell) callIfPaused(ctx context.Context, c cluster.Container, command s
 
 // isNotPaused reports whether a call failed because the step has resumed or ended.
 func isNotPaused(err error) bool {
-	return strings.Contains(err.Error(), "not paused") || kubetext.IsExecTargetGone(err)
+	return strings.Contains(err.Error(), steplog.NotPaused) || kubetext.IsExecTargetGone(err)
 }
 
 func (s *Shell) hasEnded(ctx context.Context, c cluster.Container) bool {
