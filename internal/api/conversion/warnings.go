@@ -123,7 +123,9 @@ func overriddenWarning(path, name string) finding.Finding {
 
 func noEffectWarning(path string, fields ...string) finding.Finding {
 	if len(fields) == 1 {
-		return finding.Finding{Reason: finding.Deprecated, Field: path + "." + fields[0], Detail: "this field does not exist in v1 and has no effect: remove it"}
+		return finding.Finding{
+			Reason: finding.Deprecated, Field: path + "." + fields[0], Detail: "this field does not exist in v1 and has no effect: remove it",
+		}
 	}
 	return finding.Finding{Field: path, Detail: fmt.Sprintf("the fields %s do not exist in v1 and have no effect: remove them", strings.Join(fields, ", "))}
 }

@@ -98,7 +98,8 @@ func checkObjectKeys(o *Object, declared crds.ParamSpecs, params crds.Params, at
 			if err := variables.Check(crds.ParamSpecs{spec}, params[i:i+1]); err != nil {
 				o.reportFinding(ruleParamType, Error, finding.Finding{
 					Certainty: finding.RunWillFail, Variable: "params." + param.Name,
-					Field: at.Child("params").Index(i).Child("value").String(), Detail: fmt.Sprintf("$(params.%s) does not fit its declaration: %v", param.Name, err),
+					Field:  at.Child("params").Index(i).Child("value").String(),
+					Detail: fmt.Sprintf("$(params.%s) does not fit its declaration: %v", param.Name, err),
 				})
 			}
 		}

@@ -57,13 +57,13 @@ type problem struct {
 	severity Severity
 }
 
-// report records a problem with a field of the object. It returns false if further problems of this
-// rule and severity would be dropped, so that the caller can stop looking for them.
-func (o *Object) report(rule Rule, severity Severity, field, message string) bool {
-	return o.reportFinding(rule, severity, finding.Finding{Field: field, Detail: message})
+// report records a problem that no other code needs to recognize, and that therefore has only a text.
+func (o *Object) report(rule Rule, severity Severity, field, message string) {
+	o.reportFinding(rule, severity, finding.Finding{Field: field, Detail: message})
 }
 
-// reportFinding is report for a problem that has facts.
+// reportFinding records a problem with a field of the object. It returns false if further problems of this
+// rule and severity would be dropped, so that the caller can stop looking for them.
 func (o *Object) reportFinding(rule Rule, severity Severity, f finding.Finding) bool {
 	d := o.document
 	holdsForAnyValue := rule == RuleUnknownField || rule == ruleUnknownVariable || isAboutUnknownKey(f)

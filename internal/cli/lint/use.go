@@ -23,7 +23,7 @@ type use struct {
 	propagated           *propagation // not nil if the definition is a Task that is inlined
 }
 
-// reportf returns the result of Object.report. A guess never causes an error, because the cluster may
+// reportf returns the result of Object.reportFinding. A guess never causes an error, because the cluster may
 // have one of the other definitions.
 func (u *use) reportf(rule Rule, severity Severity, at *field.Path, format string, args ...any) bool {
 	return u.report(rule, severity, finding.Finding{Field: at.String(), Detail: fmt.Sprintf(format, args...)})

@@ -56,7 +56,7 @@ func (f *Flags) newestRun(ctx context.Context, streams command.Streams) (Ref, er
 			return
 		}
 		c := candidate{
-			Ref:      Ref{Kind: kind, Key: types.NamespacedName{Namespace: run.Namespace, Name: run.Name}},
+			Kind: kind, Key: types.NamespacedName{Namespace: run.Namespace, Name: run.Name},
 			Identity: identity.Of(run), created: run.CreationTimestamp,
 		}
 		if !c.created.Before(&newest.created) {

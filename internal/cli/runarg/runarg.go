@@ -194,7 +194,7 @@ func (f *Flags) Get(ctx context.Context, streams command.Streams, args []string)
 			return nil, fmt.Errorf("both a TaskRun and a PipelineRun are named %s; use taskrun/%s or pipelinerun/%[2]s with -n %s",
 				ref.Key, ref.Key.Name, ref.Key.Namespace)
 		default:
-			found = &Stored{Ref: Ref{Kind: kind, Key: ref.Key}, Run: object, Client: client}
+			found = &Stored{Kind: kind, Key: ref.Key, Run: object, Client: client}
 		}
 	}
 	if found == nil {

@@ -84,7 +84,9 @@ func (e *execution) definitionsIn(file string, versions []string) (found []local
 			if delete(added, definitions.Describe(o)); i == 0 {
 				latest[definitions.Describe(o)] = o
 			}
-			found = append(found, localDefinition{file: file, version: o, latest: latest[definitions.Describe(o)], wasRead: wasRead, changed: text != versions[0]})
+			found = append(found, localDefinition{
+				file: file, version: o, latest: latest[definitions.Describe(o)], wasRead: wasRead, changed: text != versions[0],
+			})
 		}
 		for _, o := range added {
 			found = append(found, localDefinition{file: file, latest: o, wasRead: wasRead, changed: true})
@@ -104,7 +106,9 @@ func (e *execution) followMoves(all []localDefinition, lookups []lookup) []local
 		}
 		for _, d := range all {
 			if d.version == nil && d.latest.Namespace == o.Namespace && definitions.Describe(d.latest) == definitions.Describe(o) {
-				all = append(all, localDefinition{file: d.file, version: o, latest: d.latest, wasRead: d.wasRead, changed: !collect.Same(o.Typed, d.latest.Typed)})
+				all = append(all, localDefinition{
+					file: d.file, version: o, latest: d.latest, wasRead: d.wasRead, changed: !collect.Same(o.Typed, d.latest.Typed),
+				})
 				moved[o], moved[d.latest] = true, true
 			}
 		}
