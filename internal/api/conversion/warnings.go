@@ -127,7 +127,8 @@ func noEffectWarning(path string, fields ...string) finding.Finding {
 			Reason: finding.Deprecated, Field: path + "." + fields[0], Detail: "this field does not exist in v1 and has no effect: remove it",
 		}
 	}
-	return finding.Finding{Field: path, Detail: fmt.Sprintf("the fields %s do not exist in v1 and have no effect: remove them", strings.Join(fields, ", "))}
+	detail := fmt.Sprintf("the fields %s do not exist in v1 and have no effect: remove them", strings.Join(fields, ", "))
+	return finding.Finding{Reason: finding.Deprecated, Field: path, Detail: detail}
 }
 
 // formatPath formats a path for users, such as spec.steps[compile].

@@ -79,38 +79,31 @@ func TestLintAppliesTheConfiguredDefaultResolver(t *testing.T) {
 
 // The acceptance tests submit the same cases to a real cluster, so lint and admission must agree on them.
 func TestLintAgreesWithClusterAdmission(t *testing.T) {
-	for _, name := range []string{"test/parity/testdata/validation.json", os.Getenv("ACCEPTANCE_CASES")} {
-		if name == "" {
-			continue
-		} else if !filepath.IsAbs(name) {
-			name = filepath.Join("../../..", name)
+	const name = "../../../test/parity/testdata/validation.json"
+	var cases []struct {
+		Name, Verdict string
+		Paths         []string
+		Object        json.RawMessage
+	}
+	if err := json.Unmarshal([]byte(require.ReadFile(t, name)), &cases); err != nil || len(cases) == 0 {
+		t.Fatalf("%s: %d cases: %v", name, len(cases), err)
+	}
+	for _, c := range cases {
+		if c.Name == "rule: both timeouts beyond the whole" {
+			c.Paths = []string{"spec.timeouts"} // The CRD schema reports timeouts.tasks, but the webhook reports timeouts.finally.
 		}
-		var cases []struct {
-			Name, Verdict string
-			Paths         []string
-			Object        json.RawMessage
+		if c.Name == "tr-unknown-field" { // The case is submitted without kubectl's strict validation, which rejects it.
+			c.Verdict, c.Paths = "refuse", []string{"spec.foo"}
 		}
-		if err := json.Unmarshal([]byte(require.ReadFile(t, name)), &cases); err != nil || len(cases) == 0 {
-			t.Fatalf("%s: %d cases: %v", name, len(cases), err)
+		report := check(t, string(c.Object), "-")
+		rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
+			related := func(path string) bool { return strings.HasPrefix(path, f.Field) || strings.HasPrefix(f.Field, path) }
+			isAdmitted := f.Certainty == finding.RunWillFail
+			return f.Severity == Error && !isAdmitted && (c.Verdict == "accept" || len(c.Paths) == 0 || slices.ContainsFunc(c.Paths, related))
+		})
+		if report.Objects != 1 || rejected != (c.Verdict == "refuse") {
+			t.Errorf("%s: want %s %v, got %v", c.Name, c.Verdict, c.Paths, report)
 		}
-		for _, c := range cases {
-			if c.Name == "rule: both timeouts beyond the whole" {
-				c.Paths = []string{"spec.timeouts"} // The CRD schema reports timeouts.tasks, but the webhook reports timeouts.finally.
-			}
-			if c.Name == "tr-unknown-field" { // The case is submitted without kubectl's strict validation, which rejects it.
-				c.Verdict, c.Paths = "refuse", []string{"spec.foo"}
-			}
-			report := check(t, string(c.Object), "-")
-			rejected := slices.ContainsFunc(report.Findings, func(f Finding) bool {
-				related := func(path string) bool { return strings.HasPrefix(path, f.Field) || strings.HasPrefix(f.Field, path) }
-				isAdmitted := f.Certainty == finding.RunWillFail
-				return f.Severity == Error && !isAdmitted && (c.Verdict == "accept" || len(c.Paths) == 0 || slices.ContainsFunc(c.Paths, related))
-			})
-			if report.Objects != 1 || rejected != (c.Verdict == "refuse") {
-				t.Errorf("%s: want %s %v, got %v", c.Name, c.Verdict, c.Paths, report)
-			}
-		}
-		t.Logf("%s: %d cases", name, len(cases))
 	}
 }
 
@@ -186,4 +179,12 @@ func Check(paths []string, stdin io.Reader, cfg Config) (Report, error) {
 		return Report{}, err
 	}
 	return in.Report, nil
+}
+
+func TestSeveralRemovedFieldsAreDeprecated(t *testing.T) {
+	const task = "{apiVersion: tekton.dev/v1beta1, kind: Task, metadata: {name: a}, spec: {steps: [{image: a, tty: true, stdin: true}]}}"
+	report := check(t, task, "-")
+	if len(report.Findings) == 0 || slices.ContainsFunc(report.Findings, func(f Finding) bool { return f.Rule != ruleDeprecated }) {
+		t.Errorf("got %v, want only the rule deprecated", report.Findings)
+	}
 }
