@@ -13,6 +13,7 @@ import (
 
 	"millrace/internal/cli/command"
 	"millrace/internal/cli/terminal"
+	"millrace/internal/controller/inspect"
 )
 
 // A replicaGetter gets debugPath from a replica. It may return errUnknownKey.
@@ -25,8 +26,7 @@ var errUnknownKey = errors.New("unknown run")
 // isUnknownKey reports whether an error response means that the replica does not know the key. That
 // includes "no such controller", because a replica without a shard runs no controllers.
 func isUnknownKey(body []byte) bool {
-	return strings.Contains(string(body), "knows no such key") ||
-		strings.HasPrefix(string(body), "parameter controller=") && strings.Contains(string(body), "there is none of that name")
+	return strings.Contains(string(body), inspect.UnknownKey) || strings.Contains(string(body), inspect.UnknownController)
 }
 
 var standbyResponse = regexp.MustCompile(`(?m)^replica +does not lead|^  "leads": false`)

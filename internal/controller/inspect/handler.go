@@ -10,6 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// These phrases tell two errors with the status 404 from that of a proxy. millrace why reads them, also from other releases.
+const (
+	UnknownKey        = "knows no such key"
+	UnknownController = "there is none of that name"
+)
+
 // Handler serves /debug/pipeline, /debug/key, /debug/events and /debug/pprof. It does no
 // authentication; see package guard.
 func (i *Inspector) Handler() http.Handler {
@@ -38,7 +44,7 @@ func (i *Inspector) serveKey(w http.ResponseWriter, r *http.Request) {
 	}
 	report, known := i.Explain(c, key)
 	if !known {
-		http.Error(w, fmt.Sprintf("parameter key=%s: controller %s knows no such key: it is neither in the cache of %s nor in the queue, and it has no history",
+		http.Error(w, fmt.Sprintf("parameter key=%s: controller %s "+UnknownKey+": it is neither in the cache of %s nor in the queue, and it has no history",
 			key, c.name, c.resource), http.StatusNotFound)
 		return
 	}
@@ -66,7 +72,7 @@ func (i *Inspector) parseKeyQuery(r *http.Request) (c *Controller, key types.Nam
 	}
 	c, ok := i.findController(name)
 	if !ok {
-		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: there is none of that name; use one of: %s",
+		return nil, key, http.StatusNotFound, fmt.Errorf("parameter controller=%s: "+UnknownController+"; use one of: %s",
 			name, strings.Join(i.controllerNames(), ", "))
 	}
 	keyParam := r.URL.Query().Get("key")
