@@ -111,7 +111,7 @@ test-quick: ### test quick: test the main module and run the core end-to-end tes
 	$(if $(ONLY),$(error make test has no ONLY; see "Run one test" in CONTRIBUTING.md))
 	@test/e2e/gate.sh
 
-test-long: ### test long: run the suites that are too slow for .ci/run and cover your change; the same command resumes (SUITES=all or 'NAME…'; LIST=1)
+test-long: ### test long: run the suites that are too slow for .ci/run and cover your change; the same command resumes (BASE=COMMIT; SUITES=all or 'NAME…'; LIST=1)
 	@test/e2e/long.sh
 
 verify: ### test all: run the whole gate, as .ci/run does, and then the long suites

@@ -58,10 +58,9 @@ LIST
   [ -z "${DOCKER_BIN:-}" ] || echo 'docker           e2e WHAT=docker'
 }
 
-# covering_suites prints the suites that suites.txt lists for the changed files, in the order in which they run.
+# covering_suites FILES prints the suites that suites.txt lists for these files, in the order in which they run.
 covering_suites() {
-  local changed pattern covering
-  changed=$(changed_files "$1")
+  local changed=$1 pattern covering
   suites | cut -d' ' -f1 | grep -xFf <(grep '^[^#]' test/e2e/suites.txt | while read -r pattern covering; do
     if grep -qE "^($pattern)" <<<"$changed"; then tr ' ' '\n' <<<"$covering"; fi
   done) || true
@@ -76,11 +75,16 @@ case ${SUITES:-} in
 all) SUITES= ;;
 '')
   base=$(base_commit)
-  names=$(covering_suites "$base")
-  [ -n "$names" ] || { say "no long suite covers the changes since $base; to run every suite, add SUITES=all"; exit; }
+  changed=$(changed_files "$base")
+  [ -n "$changed" ] || { say "nothing changed since $base; set BASE to an earlier commit, or add SUITES=all"; exit; }
+  say "files changed since $base: $(wc -l <<<"$changed"); test/e2e/suites.txt maps them to suites" >&2
+  names=$(covering_suites "$changed")
+  [ -n "$names" ] || { say "no long suite covers these files, so .ci/run is enough"; exit; }
   ;;
 esac
 for name in ${SUITES:-}; do
+  [ "$name" != all ] || die "SUITES=all takes no other names"
+  [[ $name != @(crio|docker) ]] || grep -qxF "$name" <<<"$names" || die "the suite $name needs ${name^^}_BIN; see devcluster/README.md"
   grep -qxF -- "$name" <<<"$names" || die "there is no long suite $name; separate the names with spaces, and use these: $(xargs <<<"$names")"
 done
 if [ -n "${LIST:-}" ]; then
