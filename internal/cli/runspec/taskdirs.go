@@ -21,7 +21,7 @@ func TaskDirectory(b *crds.WorkspaceBinding, task *crds.TaskRun) string {
 	return path.Join(task.Name, strconv.Itoa(len(task.Status.RetriesStatus)), strings.TrimPrefix(b.SubPath, TaskDirectories))
 }
 
-// HasVariable reports whether the files of b are in a place that only the controller knows.
+// HasVariable reports whether b's subPath or PVC name has a variable, so that only the controller knows where the files are.
 func HasVariable(b *crds.WorkspaceBinding) bool {
 	return strings.Contains(strings.TrimPrefix(b.SubPath, TaskDirectories), "$(") ||
 		b.PersistentVolumeClaim != nil && strings.Contains(b.PersistentVolumeClaim.ClaimName, "$(")

@@ -38,9 +38,9 @@ type Config struct {
 	// Release is the pods' pipeline.tekton.dev/release annotation (7 hex digits). Default:
 	// "unknown".
 	Release string
-	// ImagePullBackOffTimeout is how long a run tolerates ImagePullBackOff. Default: zero.
+	// ImagePullBackOffTimeout is how long a run tolerates ImagePullBackOff. Default: zero, which fails it at once.
 	ImagePullBackOffTimeout time.Duration
-	// CreateContainerErrorTimeout is how long a run tolerates CreateContainerError. Default: zero.
+	// CreateContainerErrorTimeout is how long a run tolerates CreateContainerError. Default: zero, which fails it at once.
 	CreateContainerErrorTimeout time.Duration
 	// ExplainPendingAfter is how long a pod may be pending before the run's status shows the pod's
 	// name and why it is pending. Errors are shown at once. Default: 5 s, because the tkn CLI waits

@@ -14,8 +14,8 @@ import (
 // Annotation is the status annotation that holds the recorded timeout as a Go duration.
 const Annotation = crds.StatusDefaultTimeout
 
-// Common is Tekton's default timeout, which applies to a started run without the annotation.
-const Common = time.Hour
+// TektonDefault is Tekton's default timeout, which applies to a started run without the annotation.
+const TektonDefault = time.Hour
 
 // Timeout returns the timeout of a run that specifies none: the recorded default if the run has
 // started, or else the current one. Zero means no timeout. A malformed annotation is ignored.
@@ -25,16 +25,16 @@ func Timeout(annotations map[string]string, started bool, currentDefault time.Du
 	case !started:
 		return currentDefault
 	case err != nil || recorded < 0:
-		return Common
+		return TektonDefault
 	default:
 		return recorded
 	}
 }
 
-// Keep returns the status annotations with the current default recorded. It does not modify its
-// input.
-func Keep(annotations map[string]string, currentDefault time.Duration) map[string]string {
-	if currentDefault == Common {
+// Record adds the current default to the status annotations, without modifying its input. It adds
+// nothing for TektonDefault, which a missing annotation already means.
+func Record(annotations map[string]string, currentDefault time.Duration) map[string]string {
+	if currentDefault == TektonDefault {
 		return annotations
 	}
 	updated := maps.Clone(annotations)

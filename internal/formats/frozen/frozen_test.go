@@ -10,7 +10,7 @@ import (
 
 func TestStartedRunKeepsRecordedTimeout(t *testing.T) {
 	for _, began := range []time.Duration{0, time.Minute, time.Hour, 25 * time.Hour} {
-		status := frozen.Keep(map[string]string{"other": "x"}, began)
+		status := frozen.Record(map[string]string{"other": "x"}, began)
 		for _, later := range []time.Duration{0, time.Minute, time.Hour, 3 * time.Hour} {
 			if got := frozen.Timeout(status, true, later); got != began {
 				t.Errorf("began with %s, has %s when the default is %s", began, got, later)
@@ -29,22 +29,22 @@ func TestUnstartedRunUsesTheCurrentDefaultTimeout(t *testing.T) {
 }
 
 func TestTimeoutAnnotationIsOmittedForTektonsDefaultTimeout(t *testing.T) {
-	if kept := frozen.Keep(nil, frozen.Common); kept != nil {
+	if kept := frozen.Record(nil, frozen.TektonDefault); kept != nil {
 		t.Error(kept)
 	}
 }
 
 func TestMalformedDefaultTimeoutAnnotationIsIgnored(t *testing.T) {
 	for _, text := range []string{"", "soon", "-1h"} {
-		if got := frozen.Timeout(map[string]string{frozen.Annotation: text}, true, time.Minute); got != frozen.Common {
-			t.Errorf("Timeout with the annotation %q = %s, want %s", text, got, frozen.Common)
+		if got := frozen.Timeout(map[string]string{frozen.Annotation: text}, true, time.Minute); got != frozen.TektonDefault {
+			t.Errorf("Timeout with the annotation %q = %s, want %s", text, got, frozen.TektonDefault)
 		}
 	}
 }
 
 // A run that started with a default timeout of five minutes keeps it after the default changes to ten.
 func Example() {
-	status := frozen.Keep(nil, 5*time.Minute)
+	status := frozen.Record(nil, 5*time.Minute)
 	fmt.Println(status)
 	fmt.Println(frozen.Timeout(status, true, 10*time.Minute))
 	// Output:

@@ -1,5 +1,5 @@
 // Package podflag names the flags that the controller passes to Millrace's programs in a pod: the entrypoint, mask and transfer.
-// The code that builds a pod and the code that parses the arguments use the same constants, so the compiler finds every use of a flag.
+// The code that builds a pod and the code that parses the arguments use the same constants. The simulation's kubelet has a parser of its own.
 //
 // A constant includes its dash, as it appears in a container's arguments. A program defines its flags on a [Set], where each has its help text.
 // The controller also reads flags back from the pods of earlier releases, so a flag's spelling must not change.

@@ -111,7 +111,7 @@ func (p *Planner) runWithInitialStatus(spec *crds.PipelineSpec) (*crds.PipelineR
 	}
 	controls.Freeze(&run)
 	if given := run.Spec.Timeouts; given == nil || given.Pipeline == nil {
-		run.Status.Annotations = frozen.Keep(run.Status.Annotations, p.Config.DefaultTimeout)
+		run.Status.Annotations = frozen.Record(run.Status.Annotations, p.Config.DefaultTimeout)
 	}
 	return &run, nil
 }

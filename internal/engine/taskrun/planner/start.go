@@ -81,7 +81,7 @@ func (pl *Planner) startRun(spec *crds.TaskSpec) Plan {
 func withTaskAndTimeout(run *crds.TaskRun, c Config, runStatus crds.TaskRunStatus, spec *crds.TaskSpec) crds.TaskRunStatus {
 	runStatus.TaskSpec = spec
 	if run.Spec.Timeout == nil {
-		runStatus.Annotations = frozen.Keep(runStatus.Annotations, c.DefaultTimeout)
+		runStatus.Annotations = frozen.Record(runStatus.Annotations, c.DefaultTimeout)
 	}
 	return runStatus
 }

@@ -21,7 +21,7 @@ type Secret struct {
 
 	Typed bool              // a flag is from the command line, not from the project's file
 	Files map[string]string // the files that were read, as the user named them, by absolute path
-	Err   error             // why a value could not be read
+	Err   error             // why a value could not be read; a saved flag that only omitted tasks need is no error
 }
 
 // addSecrets points the run's references at the new Secrets. It ignores a saved --secret that only omitted tasks may refer to.
