@@ -203,7 +203,7 @@ func TestLargeInitialListIsCompressedOnArrival(t *testing.T) {
 func TestReadsAreCorrectWhileInitialListIsCompressed(t *testing.T) {
 	x := indexer.New("things")
 	packer := indexer.NewPacker(x, indexer.PackConfig{After: 1, Every: 1, InitialBatch: 64})
-	q := fifo.New(x, fifo.Config{InitialBatch: 8})
+	q := fifo.New(x, fifo.Config{MaxInitialBacklog: 8})
 	pods := makePods(t, 600)
 	ctx, stop := context.WithCancel(t.Context())
 	var all sync.WaitGroup
