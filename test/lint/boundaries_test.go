@@ -8,7 +8,8 @@ import (
 )
 
 // planning matches the packages that hold the reconcilers' pure decision logic, which must not do I/O.
-var planning = regexp.MustCompile(`^millrace/internal/(formats/(childname|layout)|engine/((taskrun|pipelinerun)/.*|legacy|lostfiles|placement|rejection|rerunplan|timing))$`)
+var planning = regexp.MustCompile(`^millrace/internal/(formats/(childname|layout)|` +
+	`engine/((taskrun|pipelinerun)/.*|legacy|lostfiles|placement|rejection|rerunplan|timing))$`)
 
 // clients matches the packages that reach the API server, a registry, a cache or a queue.
 var clients = regexp.MustCompile(`^(k8s\.io/client-go/.*|millrace/(indexer|workqueue|internal/network/(egress|imagelookup|registry)|` +

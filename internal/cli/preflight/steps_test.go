@@ -256,8 +256,8 @@ func TestOldTektonWithASinkWarnsOfFalseCloudEventsInATrial(t *testing.T) {
 
 func TestDryRunFindsTheRunsThatAdmissionRejects(t *testing.T) {
 	for denial, want := range map[string]string{
-		"User a cannot patch resource taskruns":                                           "0 the takeover of unfinished runs could not be tested",
-		"unknown label":                                                                   "1 Millrace could not take over the run: unknown label",
+		"User a cannot patch resource taskruns": "0 the takeover of unfinished runs could not be tested",
+		"unknown label":                         "1 Millrace could not take over the run: unknown label",
 	} {
 		cluster := tektonWith(1, millraceIn("trial")) + millraceRuns + "/apis/tekton.dev/v1/namespaces/team-b/taskruns/tektons: " + denial
 		report := check(t, cluster, Options{Mode: "controller-only"})

@@ -15,7 +15,8 @@ func TestUnavailableWebhookIsRetryable(t *testing.T) {
 	if !kubetext.IsWebhookUnavailable(away) || !MayBeLifted(away) {
 		t.Error("an unavailable webhook is not classified as a temporary rejection")
 	}
-	if broken := statusError(500, "InternalError", "Internal error occurred: etcdserver: no leader"); kubetext.IsWebhookUnavailable(broken) || MayBeLifted(broken) {
+	broken := statusError(500, "InternalError", "Internal error occurred: etcdserver: no leader")
+	if kubetext.IsWebhookUnavailable(broken) || MayBeLifted(broken) {
 		t.Error("an etcd error is classified as a rejection")
 	}
 }

@@ -142,7 +142,8 @@ func TestUploadReportsARetriedPushOnce(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err := s.start(ctx)
-		if got := f.stderr.String(); err == nil || strings.Count(got, "-- The upload is waiting: \"workspace-push\" is retrying after an error: HTTP 503\n") != 1 {
+		const want = "-- The upload is waiting: \"workspace-push\" is retrying after an error: HTTP 503\n"
+		if got := f.stderr.String(); err == nil || strings.Count(got, want) != 1 {
 			t.Errorf("got %v, and printed %q", err, got)
 		}
 	})
