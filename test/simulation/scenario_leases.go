@@ -44,8 +44,12 @@ func leaderReturnsToGroup(w *World) {
 	queue := group(1, crds.ConcurrencyQueue)
 	w.submits(soon, "blue", "early", lasting(time.Second).annotated(queue))
 	switchLeaders(w, soon+20*time.Second)
-	w.submits(soon+21*time.Second, "blue", "stalls", pipelineRun(pipelineTask("a")))
-	w.submits(soon+90*time.Second, "blue", "holder", pipelineRun(pipelineTask("a", "sleep=4m")).annotated(queue))
+	w.submits(soon+21*time.Second, "green", "stalls", pipelineRun(pipelineTask("a"))) // in "blue", the group would wait for this run
+	holder := pipelineRun(pipelineTask("a")).annotated(queue).expecting(Expect{Reason: succeeded, Runs: once("a"), Work: 5 * time.Minute})
+	w.submits(soon+90*time.Second, "blue", "holder", holder)
+	// The holder waits for a quota, because its child would show the first leader that the slot is taken.
+	createsChild := func(r apiserver.Request) bool { return r.Verb == "create" && r.Key.Name == "holder-a" }
+	w.rejects(soon+90*time.Second, 4*time.Minute, "quota", createsChild, quotaExceeded())
 	w.submits(soon+250*time.Second, "blue", "late", lasting(time.Second).annotated(queue).expecting(Expect{Reason: succeeded, Work: 3 * time.Minute}))
 }
 
