@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"millrace/crds"
 	"millrace/internal/formats/pac"
 	"millrace/test/simulation/apiserver"
@@ -13,13 +15,15 @@ import (
 // reusedOnce checks invariant I19: a rerun reuses the original run's PVC and succeeded tasks. If it repeats such a task, its status must say so.
 func reusedOnce(c checker) {
 	reusable := map[*Run]map[workKey]bool{} // for each rerun, the tasks and matrix combinations that succeeded in the original run
+	edited := rerunsOfEditedPipelines(c)
 	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
 		reuses := after.Status.Annotations["millrace.dev/origin"] != ""
 		if after.Labels[labelCopy] != "" && (reuses || after.Succeeded().Reason == string(crds.PipelineRunReasonRerunUnavailable)) {
 			c.reportf("%s is a copy of a rerun and does not run every task: %s", p, p.state())
 		}
 		starts := before.Status.PipelineSpec == nil && after.Status.PipelineSpec != nil
-		if starts && !reuses && after.Status.Annotations[crds.StatusNotReused] != "" && !slices.ContainsFunc(c.sourcesOf(p), p.hasPipelineOf) {
+		runsEveryTask := starts && !reuses && after.Status.Annotations[crds.StatusNotReused] != ""
+		if runsEveryTask && (edited[p] || !slices.ContainsFunc(c.sourcesOf(p), p.hasPipelineOf)) {
 			delete(reusable, p) // its Pipeline has changed, and its status says that every task runs
 		}
 		if reuses && reusable[p] == nil {
@@ -42,6 +46,28 @@ func reusedOnce(c checker) {
 			}
 		}
 	})
+}
+
+// rerunsOfEditedPipelines collects the reruns that gave up their reuse while their Pipeline differed from the one with which their source started.
+// That decision stands even if the user undoes the edit while the rerun is queued.
+func rerunsOfEditedPipelines(c checker) map[*Run]bool {
+	edited, specAtStart, specs := map[*Run]bool{}, map[*Run]string{}, map[types.NamespacedName]string{}
+	c.on(func(e apiserver.Exchange) bool { return e.Resource == "pipelines" && e.After != nil }, func(e apiserver.Exchange) {
+		specs[e.Key] = text(apiserver.As[crds.Pipeline](e.After).Spec)
+	})
+	c.onPipelineRunUpdate(func(p *Run, before, after *crds.PipelineRun) {
+		if after.Spec.PipelineRef == nil {
+			return
+		}
+		spec := specs[keyOf(after.Namespace, after.Spec.PipelineRef.Name)]
+		if before.Status.PipelineSpec == nil && after.Status.PipelineSpec != nil {
+			specAtStart[p] = spec
+		}
+		if before.Status.Annotations[crds.StatusNotReused] == "" && after.Status.Annotations[crds.StatusNotReused] != "" {
+			edited[p] = slices.ContainsFunc(c.sourcesOf(p), func(source *Run) bool { return specAtStart[source] != "" && specAtStart[source] != spec })
+		}
+	})
+	return edited
 }
 
 func (r *Run) hasPipelineOf(other *Run) bool {

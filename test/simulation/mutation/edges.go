@@ -101,6 +101,12 @@ func edgeMutations() []Mutation {
 			Old: `rerunplan.RanPipeline(p.Run, s.Run.Status.PipelineSpec) {`,
 			New: `rerunplan.RanPipeline(p.Run, s.Run.Status.PipelineSpec) && !mutated("edit-imagined") {`,
 		},
+		{ // That also holds if the edit is undone while the rerun is queued.
+			Name: "undone-edit-unannounced", Description: "a rerun repeats every task because of an edit that was undone, and no longer says so", CaughtBy: "I19",
+			Dir: "internal/engine/features/rerun", Plans: []simulation.Plan{{Seed: 141103, Workload: simulation.Deployments, Chaos: 1}},
+			Old: `	recordNestedPipeline(p, started)`,
+			New: `	if recordNestedPipeline(p, started); mutated("undone-edit-unannounced") { delete(started.Status.Annotations, crds.StatusNotReused) }`,
+		},
 		{ // I29 allows a version of the Pipeline that was replaced after the run's creation.
 			Name: "pipeline-outdated", Description: "a run executes a version of its Pipeline that was replaced before its creation", CaughtBy: "I29",
 			Dir: "internal/engine/pipelinerun", Plans: deployments(36),
