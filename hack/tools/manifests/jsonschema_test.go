@@ -94,6 +94,9 @@ var mistakenInputs = map[string]string{
 	"test/parity/outcome/reject-duration.yaml":                   "'1d' does not match",
 	"test/parity/outcome/reject-number-in-env.yaml":              "got number",
 	"test/parity/outcome/reject-quantity.yaml":                   "'1GB' does not match",
+	"test/parity/regressions/field-case.yaml":                    "'workingdir' not allowed",
+	"test/parity/regressions/field-case-lax.yaml":                "'runafter' not allowed",
+	"test/parity/regressions/misspelt-guard-lax.yaml":            "'conditions' not allowed",
 	"test/parity/released/lax-embedded-unknown.yaml":             "'description' not allowed",
 }
 
@@ -146,8 +149,9 @@ func TestSchemasAcceptWhatAdmissionAccepts(t *testing.T) {
 			continue
 		}
 		count++
-		if err := schemas.validate(t, c.Object); err != nil {
-			t.Errorf("%s: %v", c.Name, err)
+		isMistake := c.Name == "tr-unknown-field" // the API server accepts it only because it drops the field
+		if err := schemas.validate(t, c.Object); (err != nil) != isMistake {
+			t.Errorf("%s: got the error %v, want one: %t", c.Name, err, isMistake)
 		}
 	}
 	if count == 0 {
