@@ -102,7 +102,7 @@ func edgeMutations() []Mutation {
 			New: `rerunplan.RanPipeline(p.Run, s.Run.Status.PipelineSpec) && !mutated("edit-imagined") {`,
 		},
 		{ // That also holds if the edit is undone while the rerun is queued.
-			Name: "undone-edit-unannounced", Description: "a rerun repeats every task because of an edit that was undone, and no longer says so", CaughtBy: "I19",
+			Name: "undone-edit-unannounced", Description: "a rerun repeats every task because of an undone edit, and no longer says so", CaughtBy: "I19",
 			Dir: "internal/engine/features/rerun", Plans: []simulation.Plan{{Seed: 141103, Workload: simulation.Deployments, Chaos: 1}},
 			Old: `	recordNestedPipeline(p, started)`,
 			New: `	if recordNestedPipeline(p, started); mutated("undone-edit-unannounced") { delete(started.Status.Annotations, crds.StatusNotReused) }`,
