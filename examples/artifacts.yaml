@@ -1,5 +1,5 @@
 # One task records the image that it built, and a later task reads that record. Needs enable-artifacts: "true".
-# page: docs/use/artifacts.md
+# page: docs/reference/runs.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

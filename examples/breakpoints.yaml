@@ -1,5 +1,5 @@
 # A TaskRun that pauses when its step `check` fails. Needs enable-api-fields: alpha.
-# page: docs/use/breakpoints.md
+# page: docs/use/local-runs.md
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:

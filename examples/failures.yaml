@@ -1,5 +1,5 @@
 # A failed task keeps its log, and a finally task reads why it failed.
-# page: docs/use/failures.md
+# page: docs/use/describe.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

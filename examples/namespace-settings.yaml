@@ -1,5 +1,5 @@
 # A team's own default timeout, feature flag and default annotation, and a run that gets them. Needs per-namespace-configuration: "true".
-# page: docs/operate/namespaces.md
+# page: docs/operate/configuration.md
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,5 +1,5 @@
 # The Pipeline that on-push-triggers.yaml starts. Its step stands for your own build.
-# page: docs/guides/on-push.md
+# page: docs/guides/pull-requests.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

@@ -1,5 +1,5 @@
 # Starts the Pipeline ci for each push to a GitHub branch, and cancels that branch's previous run. Needs Tekton Triggers.
-# page: docs/guides/on-push.md
+# page: docs/guides/pull-requests.md
 apiVersion: triggers.tekton.dev/v1beta1
 kind: EventListener
 metadata:

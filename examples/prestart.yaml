@@ -1,5 +1,5 @@
 # The pod of test starts while build runs. build waits until you create the file /tmp/done in its pod.
-# page: docs/use/prestart.md
+# page: docs/use/scheduling.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

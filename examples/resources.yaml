@@ -1,5 +1,5 @@
 # A step that reserves ten times the memory that it needs.
-# page: docs/use/resources.md
+# page: docs/use/describe.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

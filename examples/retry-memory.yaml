@@ -1,5 +1,5 @@
 # A step that needs 200 MiB starts with 64 MiB. Each retry doubles its memory, so the third attempt succeeds.
-# page: docs/use/retry-memory.md
+# page: docs/use/retries.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -1,5 +1,5 @@
 # A pipeline to speed up: test waits for lint, although it needs only fetch.
-# page: docs/guides/faster.md
+# page: docs/use/scheduling.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

@@ -1,5 +1,5 @@
 # A run that is retried if it loses its pod. The first attempt takes ten minutes, so that you can interrupt it.
-# page: docs/guides/spot-nodes.md
+# page: docs/use/retries.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -13,7 +13,7 @@ show_metrics() {
   title "The controller's work queues and caches, from its metrics"
   if ! metrics=$(kubectl get --request-timeout=5s --raw "$path" 2>/dev/null); then
     echo "Skipped: cannot read the metrics through the API server's proxy, which a NetworkPolicy or RBAC may block."
-    echo 'To read them with kubectl port-forward, see docs/operate/telemetry.md.'
+    echo 'To read them with kubectl port-forward, see docs/operate/monitoring.md.'
     return
   fi
   echo "$metrics" | awk '

@@ -121,7 +121,7 @@ func TestListAndDescribePrintTheSameJSON(t *testing.T) {
 }
 
 func TestOutputPageHasEveryJSONField(t *testing.T) {
-	page, seen := require.ReadFile(t, "../../docs/reference/output.md"), map[reflect.Type]bool{}
+	page, seen := require.ReadFile(t, "../../docs/reference/cli.md"), map[reflect.Type]bool{}
 	var check func(reflect.Type)
 	check = func(typ reflect.Type) {
 		for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice {

@@ -1,5 +1,5 @@
 # Admission webhooks for creates and updates of Tekton resources, excluding status.
-# docs/operate/admission.md describes objects that are created while the webhook is unavailable.
+# docs/operate/security.md describes objects that are created while the webhook is unavailable.
 # The controller sets caBundle when it issues its certificate.
 apiVersion: v1
 kind: Service
@@ -51,7 +51,7 @@ webhooks:
     scope: Namespaced
   # The API server converts older versions to one of the versions above.
   matchPolicy: Equivalent
-  # An unavailable webhook must not block the cluster. See docs/operate/admission.md.
+  # An unavailable webhook must not block the cluster. See docs/operate/security.md.
   failurePolicy: Ignore
   timeoutSeconds: 5
   sideEffects: None

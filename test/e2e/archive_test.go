@@ -22,7 +22,7 @@ func TestArchiveLosesNoRunWhileResultsIsStopped(t *testing.T) {
 	if system("get", "deployment", "tekton-results-watcher", "--ignore-not-found") == "" {
 		t.Skip("Tekton Results is not installed")
 	}
-	blocks := regexp.MustCompile("(?s)```\\w+\n(.*?)```").FindAllStringSubmatch(require.ReadFile(t, "../../docs/operate/archive.md"), -1)
+	blocks := regexp.MustCompile("(?s)```\\w+\n(.*?)```").FindAllStringSubmatch(require.ReadFile(t, "../../docs/operate/cleanup.md"), -1)
 	policy := t.TempDir() + "/policy.yaml"
 	require.NoError(t, os.WriteFile(policy, []byte(strings.NewReplacer("3600", "5", "600", "0").Replace(blocks[0][1])), 0o600))
 	system("apply", "-f", policy)

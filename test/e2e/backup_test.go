@@ -108,7 +108,7 @@ func (s space) sampleContents() []unstructured.Unstructured {
 func TestDocumentedBackupRestoresEqualData(t *testing.T) {
 	t.Parallel()
 	var backup, restore string
-	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "operate/backup.md"), -1) {
+	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "operate/cleanup.md"), -1) {
 		if strings.Contains(block[4], "jq ") {
 			restore = block[4]
 		} else if strings.Contains(block[4], "backup.json") {

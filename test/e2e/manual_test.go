@@ -4,9 +4,11 @@ package e2e
 
 import (
 	"path"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"millrace/test/util/require"
 	"millrace/test/util/testimage"
 )
 
@@ -15,12 +17,10 @@ func TestManualPagesWork(t *testing.T) {
 	t.Parallel()
 	cli := program(t)
 	testimage.LoadGit(t)
-	for _, page := range []string{
-		"use/controls.md", "use/retries.md", "use/concurrency.md", "use/prestart.md", "use/scheduling.md", "use/rerun.md",
-		"use/local-runs.md", "use/init.md", "use/describe.md", "use/lint.md", "use/sidecars.md",
-		"use/failures.md", "use/resources.md", "use/list-delete.md",
-		"use/retry-memory.md", "use/mask-secrets.md", "guides/faster.md", "guides/spot-nodes.md", "operate/backup.md", "../README.md",
-	} {
+	for _, page := range append(walkthroughs(t, "."),
+		"use/concurrency.md", "use/describe.md", "use/init.md", "use/lint.md", "use/local-runs.md", "use/mask-secrets.md", "use/rerun.md",
+		"use/retries.md", "use/scheduling.md", "reference/runs.md", "operate/cleanup.md#Back up and restore", "../README.md",
+	) {
 		t.Run(pageName(page), func(t *testing.T) {
 			t.Parallel()
 			newPageShell(t, cli).follow(page)
@@ -31,7 +31,7 @@ func TestManualPagesWork(t *testing.T) {
 // The commands on these docs pages change a cluster-wide feature flag, so this test does not run in parallel with other tests.
 func TestManualPagesWithFlagsWork(t *testing.T) {
 	cli := program(t)
-	for _, page := range []string{"use/artifacts.md", "use/breakpoints.md", "use/nested-pipelines.md", "operate/namespaces.md"} {
+	for _, page := range append(walkthroughs(t, "flags"), "operate/configuration.md#Settings for a namespace") {
 		t.Run(pageName(page), func(t *testing.T) {
 			t.Cleanup(func() { space{t: t}.resetSettings("feature-flags") })
 			newPageShell(t, cli).follow(page)
@@ -39,4 +39,18 @@ func TestManualPagesWithFlagsWork(t *testing.T) {
 	}
 }
 
-func pageName(page string) string { return strings.TrimSuffix(path.Base(page), ".md") }
+// walkthroughs returns the files in a folder of walkthroughs, as paths from docs/. They run the examples whose page shows no commands.
+func walkthroughs(t *testing.T, folder string) (pages []string) {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("walkthroughs", folder, "*.md"))
+	require.NoError(t, err)
+	for _, file := range files {
+		pages = append(pages, "../test/e2e/"+file)
+	}
+	return pages
+}
+
+func pageName(page string) string {
+	name, _, _ := strings.Cut(path.Base(page), ".md")
+	return name
+}

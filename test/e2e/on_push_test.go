@@ -13,12 +13,12 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// The test runs the commands of docs/guides/on-push.md. The cluster lacks Tekton Triggers, so the test simulates each push by creating the
+// The test runs the commands of docs/guides/pull-requests.md. The cluster lacks Tekton Triggers, so the test simulates each push by creating the
 // PipelineRun from the guide's TriggerTemplate. A quota of zero pods keeps the runs from completing until after the last push.
 func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	t.Parallel()
 	shell := newPageShell(t, program(t))
-	shell.follow("guides/on-push.md")
+	shell.follow("guides/pull-requests.md")
 	s, template := space{t, shell.namespace}, triggerTemplateRun(t, "../../examples/on-push-triggers.yaml")
 	s.must("create", "quota", "no-pods", "--hard=pods=0")
 	s.must("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "--timeout="+patience.String())

@@ -44,8 +44,12 @@ func newPageShell(t *testing.T, cli string, env ...string) pageShell {
 // pageBlock matches a fenced Markdown code block, with an optional file name before the block (as in `greet.sh`:) or after the language tag.
 var pageBlock = regexp.MustCompile("(?ms)(?:`([\\w./-]+)`:\n\n)?^```(\\w*) ?(\\S*)\n(.*?)^```\n")
 
-// follow executes the code blocks of a docs page in order. It runs each "sh" block, and replays each "console" block in a terminal.
-// It saves any other block to the file that the page names just before the block. Failing that, it saves a block that quotes examples/x.yaml as x.yaml.
+// exampleLink matches a link to a YAML file in examples/, and captures its name.
+var exampleLink = regexp.MustCompile(`\]\((?:\.\./)*examples/([\w-]+\.yaml)\)`)
+
+// follow saves each example that a docs page links to, and then executes the page's code blocks in order. It runs each "sh" block, and replays each
+// "console" block in a terminal. It saves any other block to the file that the page names just before the block. Failing that, a block that quotes
+// examples/x.yaml is saved as x.yaml, unless the page links to that file.
 func (s pageShell) follow(page string) {
 	s.t.Helper()
 	s.followText(page, readDoc(s.t, page))
@@ -54,7 +58,11 @@ func (s pageShell) follow(page string) {
 // followText is like follow, for a part of a page.
 func (s pageShell) followText(page, markdown string) {
 	s.t.Helper()
-	commands := 0
+	commands, linked := 0, map[string]bool{}
+	for _, link := range exampleLink.FindAllStringSubmatch(markdown, -1) {
+		linked["examples/"+link[1]] = true
+		s.save(link[1], readDoc(s.t, "../examples/"+link[1]))
+	}
 	for _, block := range pageBlock.FindAllStringSubmatch(markdown, -1) {
 		switch file, language, source, text := block[1], block[2], block[3], block[4]; {
 		case language == "sh":
@@ -65,7 +73,7 @@ func (s pageShell) followText(page, markdown string) {
 			s.compare(text)
 		case file != "":
 			s.save(file, text)
-		case strings.HasPrefix(source, "examples/"):
+		case strings.HasPrefix(source, "examples/") && !linked[source]:
 			s.save(filepath.Base(source), text)
 		}
 	}
@@ -85,13 +93,23 @@ func (s pageShell) save(file, text string) {
 	}
 }
 
+// readDoc returns a page below docs/. For a name such as "use/lint.md#Rules", it returns only the section "## Rules".
 func readDoc(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("../../docs", name))
+	file, heading, isSection := strings.Cut(name, "#")
+	text, err := os.ReadFile(filepath.Join("../../docs", file))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(text)
+	if !isSection {
+		return string(text)
+	}
+	_, section, found := strings.Cut(string(text), "\n## "+heading+"\n")
+	if !found {
+		t.Fatalf("%s has no section %q", file, heading)
+	}
+	section, _, _ = strings.Cut(section, "\n## ")
+	return section
 }
 
 func (s pageShell) command(script string) *exec.Cmd {

@@ -27,14 +27,19 @@ func exampleFiles(t *testing.T) map[string]string {
 	return files
 }
 
-// A docs page that quotes an example file must show the whole file, because readers copy it from the page. Only the file's leading comments are omitted.
-func TestPagesShowWholeExamples(t *testing.T) {
+// linksTo reports whether a page links to a file in examples/.
+func linksTo(page, example string) bool {
+	return regexp.MustCompile(`\]\((\.\./)*` + regexp.QuoteMeta(example) + `\)`).MatchString(page)
+}
+
+// Readers copy an example from its page, so a page that quotes only a part must link to the file. The file's leading comments do not count.
+func TestPagesShowOrLinkToWholeExamples(t *testing.T) {
 	examples := exampleFiles(t)
 	for name, text := range sources(t, ".md") {
 		for _, block := range fenced.FindAllStringSubmatch(text, -1) {
 			_, file, _ := strings.Cut(block[1], " ")
-			if example, ok := examples[file]; ok && block[2] != leadingComments.ReplaceAllString(example, "") {
-				t.Errorf("%s differs from %s; copy the file into the page", name, file)
+			if example, ok := examples[file]; ok && block[2] != leadingComments.ReplaceAllString(example, "") && !linksTo(text, file) {
+				t.Errorf("%s shows only a part of %s; link to the file", name, file)
 			}
 		}
 	}
@@ -56,9 +61,10 @@ func TestEveryExampleIsRunAndListed(t *testing.T) {
 		page := pageComment.FindStringSubmatch(text)
 		switch {
 		case page == nil:
-		case !strings.Contains(pages[page[1]], "```yaml "+name+"\n"):
-			t.Errorf("%s names %s, which does not show it", name, page[1])
-		case !strings.Contains(clusterTests.String(), strings.TrimPrefix(page[1], "docs/")+`"`):
+		case !strings.Contains(pages[page[1]], "```yaml "+name+"\n") && !linksTo(pages[page[1]], name):
+			t.Errorf("%s names %s, which neither shows it nor links to it", name, page[1])
+		case strings.HasPrefix(page[1], "test/e2e/walkthroughs/"): // the tests follow every file there
+		case !regexp.MustCompile(regexp.QuoteMeta(strings.TrimPrefix(page[1], "docs/")) + `["#]`).MatchString(clusterTests.String()):
 			t.Errorf("%s names %s, which no test in test/e2e follows", name, page[1])
 		}
 	}

@@ -52,6 +52,23 @@ func TestDocLinksResolve(t *testing.T) {
 	}
 }
 
+// Messages, comments, scripts and manifests name a page by its path from the repository's root.
+func TestPagesThatTheSourceNamesExist(t *testing.T) {
+	pages, named := sources(t, ".md"), regexp.MustCompile(`\b(docs/[a-z0-9/-]+\.md)(?:#([a-z0-9-]+))?`)
+	for _, suffix := range []string{".go", ".sh", ".yaml", ".tpl", "NOTES.txt", ".1"} {
+		for name, text := range sources(t, suffix) {
+			if strings.HasSuffix(name, "_test.go") { // tests make up paths, and fail by themselves if they cannot read a page
+				continue
+			}
+			for _, m := range named.FindAllStringSubmatch(text, -1) {
+				if page, ok := pages[m[1]]; !ok || m[2] != "" && !anchors(page)[m[2]] {
+					t.Errorf("%s names %s, which does not exist", name, m[0])
+				}
+			}
+		}
+	}
+}
+
 // escapeLinks keeps inline code such as Read[T](x) from matching as a Markdown link.
 func escapeLinks(span string) string { return strings.ReplaceAll(span, "](", "] (") }
 

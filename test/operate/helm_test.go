@@ -16,7 +16,7 @@ import (
 	"millrace/test/util/testcluster"
 )
 
-const helmPage = "docs/operate/helm.md"
+const helmPage = "docs/operate/install.md"
 
 // heldRun is a PipelineRun with two tasks, which append their TaskRun names to a file on the node. The first task blocks until the
 // test creates the file NAME.go ("go ahead", not Go source).
@@ -71,7 +71,7 @@ type helmTest struct {
 	crds       string // the UIDs of the CRDs, which must not change
 }
 
-// The test runs every command in docs/operate/helm.md. A PipelineRun is in flight during each command that changes an installation.
+// The test runs every command in docs/operate/install.md. A PipelineRun is in flight during each command that changes an installation.
 func TestHelmCommandsKeepRunsAndCRDs(t *testing.T) {
 	if os.Getenv("TREES") == "" {
 		t.Fatal("TREES must name the checkout of this version; run make e2e WHAT=helm")

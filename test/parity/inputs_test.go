@@ -97,7 +97,7 @@ func runnableFiles(t *testing.T, dir fs.FS) (files []string) {
 func TestYAMLOfProgramsAndPagesIsNotRun(t *testing.T) {
 	dir := fstest.MapFS{
 		"a.yaml": {}, "b.txt": {}, "runs/c.yml": {}, "program/main.go": {}, "program/d.yaml": {}, "program/config/e.yaml": {},
-		"f.yaml": {Data: []byte("# page: docs/use/prestart.md\n")},
+		"f.yaml": {Data: []byte("# page: docs/use/scheduling.md\n")},
 	}
 	if got, want := runnableFiles(t, dir), []string{"a.yaml", "runs/c.yml"}; !slices.Equal(got, want) {
 		t.Errorf("got the files %v, want %v", got, want)

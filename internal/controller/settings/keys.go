@@ -121,7 +121,7 @@ func (v *Values) bindKeys() []Key {
 			"Lists the kinds that must not contain a `taskSpec` or `pipelineSpec`, separated by commas: `taskrun`, `pipelinerun` or `pipeline`.",
 			option.Of(&v.DisableInlineSpec, nil, "list", parseLowercaseList, formatList)},
 		{flags, "enable-artifacts", NextRun,
-			"Lets steps report [artifacts](../use/artifacts.md).",
+			"Lets steps report [artifacts](../reference/runs.md).",
 			option.Boolean(&v.Artifacts, false)},
 		{flags, "enable-provenance-in-status", NextRun,
 			"Records in each run's `status.provenance` which feature flags applied, and where a remote Task or Pipeline was fetched from.",

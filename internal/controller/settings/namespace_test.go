@@ -61,7 +61,7 @@ func TestNamespaceReplacesWholeValuesAndLeavesTheClustersAlone(t *testing.T) {
 }
 
 func TestNamespaceCanSetOnlyTheDocumentedKeys(t *testing.T) {
-	_, table, _ := strings.Cut(require.ReadFile(t, "../../../docs/operate/namespaces.md"), "## Keys")
+	_, table, _ := strings.Cut(require.ReadFile(t, "../../../docs/operate/configuration.md"), "## Keys")
 	table, _, _ = strings.Cut(table, "\nThe keys of")
 	overridable := 0
 	for _, k := range settings.Keys() {

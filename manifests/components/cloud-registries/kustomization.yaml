@@ -1,5 +1,5 @@
 # Lets the controller log in to registries with its cloud identity, for the runs of every namespace.
-# You supply the image credential-helpers and the ConfigMap millrace-docker-config. See docs/operate/cloud-registries.md.
+# You supply the image credential-helpers and the ConfigMap millrace-docker-config. See docs/operate/security.md.
 #   resources: [../millrace/manifests/overlays/single]
 #   components: [../millrace/manifests/components/cloud-registries]
 apiVersion: kustomize.config.k8s.io/v1alpha1

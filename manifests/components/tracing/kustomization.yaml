@@ -1,4 +1,4 @@
-# Sets the OpenTelemetry collector and the sampling rate. See docs/operate/telemetry.md.
+# Sets the OpenTelemetry collector and the sampling rate. See docs/operate/monitoring.md.
 #   resources: [../millrace/manifests/overlays/ha]
 #   components: [../millrace/manifests/components/tracing]
 apiVersion: kustomize.config.k8s.io/v1alpha1

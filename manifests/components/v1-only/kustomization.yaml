@@ -1,5 +1,5 @@
 # Stops serving v1beta1 of Tasks, Pipelines and their runs. The API server then caches each
-# object once and no longer converts every write. See docs/operate/admission.md.
+# object once and no longer converts every write. See docs/operate/security.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
