@@ -53,21 +53,21 @@ const (
 	//   - Value: `"true"` or `"false"`
 	//   - Default: `"false"`, which lets the running tasks finish
 	//   - Set on: Pipeline, PipelineRun
-	//   - See: Fail fast and parallelism (docs/use/concurrency.md)
+	//   - See: Fail fast (docs/use/concurrency.md#fail-fast)
 	AnnotationFailFast = "millrace.dev/fail-fast"
 	// AnnotationMaxParallel limits how many tasks of a PipelineRun run at once. Each matrix combination counts as one
 	// task, and so does a nested pipeline.
 	//   - Value: a whole number of 1 or more, such as `"8"`
 	//   - Default: no limit
 	//   - Set on: Pipeline, PipelineRun
-	//   - See: Fail fast and parallelism (docs/use/concurrency.md)
+	//   - See: Maximum parallelism (docs/use/concurrency.md#maximum-parallelism)
 	AnnotationMaxParallel = "millrace.dev/max-parallel"
 	// AnnotationMatrixMaxParallel limits how many combinations of each matrix run at once.
 	//   - Value: limits separated by commas. For example, `"4, build=2"` limits the task `build` to 2, and every other
 	//     matrix to 4.
 	//   - Default: no limit
 	//   - Set on: Pipeline, PipelineRun
-	//   - See: Fail fast and parallelism (docs/use/concurrency.md)
+	//   - See: Maximum parallelism (docs/use/concurrency.md#maximum-parallelism)
 	AnnotationMatrixMaxParallel = "millrace.dev/matrix-max-parallel"
 	// AnnotationRetryOn lists the failures that Millrace retries. Any other failure is final. The task's `retries` field
 	// still sets the number of retries.
@@ -89,7 +89,7 @@ const (
 	//     defaults to 2.
 	//   - Default: every attempt gets the same memory
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
-	//   - See: More memory on retry (docs/use/retries.md)
+	//   - See: Retry with more memory (docs/use/retries.md#retry-with-more-memory)
 	AnnotationRetryMemory = "millrace.dev/retry-memory"
 )
 
@@ -101,7 +101,7 @@ const (
 	//   - Value: `"true"`, `"false"`, or `shared-files`, which includes more tasks that share a workspace
 	//   - Default: `"false"`
 	//   - Set on: Pipeline, PipelineRun
-	//   - See: Prestart (docs/use/scheduling.md)
+	//   - See: Prestart (docs/use/scheduling.md#prestart)
 	AnnotationPrestart = "millrace.dev/prestart"
 	// AnnotationRerunOf makes a new PipelineRun reuse the tasks that succeeded in an earlier PipelineRun.
 	// `millrace rerun --failed` sets it for you.
@@ -193,7 +193,7 @@ const (
 	//   - Value: `"true"` or `"false"`
 	//   - Default: `"false"`
 	//   - Set on: Pipeline, PipelineRun, Task, TaskRun, or one pipeline task
-	//   - See: Report failures (docs/use/describe.md)
+	//   - See: Report failures (docs/use/describe.md#report-failures)
 	AnnotationKeepFailedLog = "millrace.dev/keep-failed-log"
 	// AnnotationStepFailureReason sets the reason of a TaskRun that ends because a step has failed. Pipelines-as-Code
 	// before 0.52 quotes the step's log only if the reason is `Failed`.

@@ -72,7 +72,7 @@ func (v *Values) observabilityKeys() []Key {
 			option.Number(&m.MaxSeries, 2000, 1, math.MaxInt32)},
 
 		{ConfigEvents, "sink", AtOnce,
-			"Sets the URL that receives [CloudEvents](telemetry.md#cloudevents).",
+			"Sets the URL that receives [CloudEvents](monitoring.md#cloudevents).",
 			sinkURLOption(&e.sink)},
 		{ConfigEvents, "formats", AtOnce,
 			"Selects the format of CloudEvents. The only format is `tektonv1`.",
