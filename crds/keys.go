@@ -312,7 +312,7 @@ const (
 	//   - Value: `"true"`
 	//   - Default: the deletion is rejected
 	//   - Set on: CustomResourceDefinition, Namespace
-	//   - See: Install, upgrade and uninstall (docs/operate/install.md)
+	//   - See: Delete the data (docs/operate/install.md#delete-the-data)
 	AnnotationAllowDeletion = "millrace.dev/allow-deletion"
 )
 

@@ -42,7 +42,8 @@ func declaredKeys(t *testing.T) (keys []declaredKey) {
 var keyComment = regexp.MustCompile(`(?s)^(Annotation|Label)\w+ (.+?)\n(  - Value: .+\n  - Default: .+\n  - Set on: .+\n)  - See: (.+) \(docs/(\S+)\)\n$`)
 
 func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
-	var entries strings.Builder
+	var index, entries strings.Builder
+	index.WriteString("\n| Key | Feature |\n| --- | --- |\n")
 	for _, k := range declaredKeys(t) {
 		if !k.setByUsers {
 			continue
@@ -52,13 +53,15 @@ func TestAnnotationsPageMatchesKeyComments(t *testing.T) {
 			t.Fatalf("crds/keys.go: the comment of %s needs a description and the items Value, Default, Set on and See", k.constant)
 		}
 		facts := regexp.MustCompile(`(?m)^  `).ReplaceAllString(m[3], "")
+		anchor := strings.NewReplacer(".", "", "/", "").Replace(k.key)
+		fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", k.key, anchor, m[4])
 		fmt.Fprintf(&entries, "\n### `%s`\n\nThis %s %s\n\n%s- See: [%s](../%s)\n", k.key, strings.ToLower(m[1]), m[2], facts, m[4], m[5])
 	}
 	const begin, end = "<!-- keys: written by `make generate WHAT=annotations` from crds/keys.go, do not edit -->\n", "<!-- end -->"
 	page := sources(t, ".md")[annotationsPage]
 	before, rest, opened := strings.Cut(page, begin)
 	_, after, closed := strings.Cut(rest, end)
-	switch want := before + begin + entries.String() + "\n" + end + after; {
+	switch want := before + begin + index.String() + entries.String() + "\n" + end + after; {
 	case !opened || !closed:
 		t.Fatalf("%s has no markers for the list of keys", annotationsPage)
 	case page == want:
