@@ -1,5 +1,5 @@
 # One task records the image that it built, and a later task reads that record. Needs enable-artifacts: "true".
-# page: docs/reference/runs.md
+# page: test/e2e/walkthroughs/flags/artifacts.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -1,5 +1,5 @@
 # Two parallel tasks share a ReadWriteOnce PVC, so Millrace keeps their pods on one node.
-# page: docs/use/scheduling.md
+# page: test/e2e/walkthroughs/coschedule.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

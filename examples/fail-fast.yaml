@@ -1,5 +1,5 @@
 # lint fails at once, so Millrace cancels the ten-minute test. The finally task still runs.
-# page: docs/use/concurrency.md
+# page: test/e2e/walkthroughs/fail-fast.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -1,5 +1,5 @@
 # Three test suites that share a database run one at a time.
-# page: docs/use/concurrency.md
+# page: test/e2e/walkthroughs/max-parallel.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

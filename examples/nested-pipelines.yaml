@@ -1,5 +1,5 @@
 # The Pipeline `release` runs the Pipeline `build` as one of its tasks. Needs enable-api-fields: alpha.
-# page: docs/reference/runs.md
+# page: test/e2e/walkthroughs/flags/nested-pipelines.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

@@ -1,5 +1,5 @@
 # The pod of test starts while build runs. build waits until you create the file /tmp/done in its pod.
-# page: docs/use/scheduling.md
+# page: test/e2e/walkthroughs/prestart.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -1,5 +1,5 @@
 # A pipeline to speed up: test waits for lint, although it needs only fetch.
-# page: docs/use/scheduling.md
+# page: test/e2e/walkthroughs/slow-pipeline.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

@@ -1,5 +1,5 @@
 # A run that is retried if it loses its pod. The first attempt takes ten minutes, so that you can interrupt it.
-# page: docs/use/retries.md
+# page: test/e2e/walkthroughs/spot-nodes.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:
