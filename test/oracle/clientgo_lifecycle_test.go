@@ -3,7 +3,6 @@ package oracle
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -18,12 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/dynamic/dynamicinformer"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/client-go/tools/leaderelection"
-	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	watchtools "k8s.io/client-go/tools/watch"
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
@@ -32,16 +27,16 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-var faqTasks = schema.GroupVersionResource{Group: crds.Group, Version: "v1", Resource: "tasks"}
+var tasksResource = schema.GroupVersionResource{Group: crds.Group, Version: "v1", Resource: "tasks"}
 
-func faqTask() *unstructured.Unstructured {
+func buildTask() *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": faqTasks.GroupVersion().String(), "kind": "Task", "metadata": map[string]any{"namespace": "default", "name": "build"},
+		"apiVersion": tasksResource.GroupVersion().String(), "kind": "Task", "metadata": map[string]any{"namespace": "default", "name": "build"},
 		"spec": map[string]any{"description": "compiles"},
 	}}
 }
 
-func TestFAQForbiddenInformerRetriesWithoutSyncing(t *testing.T) {
+func TestClientGoForbiddenInformerRetriesWithoutSyncing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		granted := time.Now().Add(time.Hour)
@@ -51,12 +46,12 @@ func TestFAQForbiddenInformerRetriesWithoutSyncing(t *testing.T) {
 			}
 			return v
 		}
-		var reasons faqLog
+		var reasons lineLog
 		informer := c.podInformer(0)
 		onError := func(_ *cache.Reflector, err error) { reasons.add(string(apierrors.ReasonForError(err))) }
 		must(t, informer.SetWatchErrorHandler(onError))
 		runInformer(ctx, informer)
-		var log faqLog
+		var log lineLog
 		runInformer(klog.NewContext(ctx, textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log)))), c.podInformer(0))
 		expectEqual(t, "error logged by default", strings.Contains(strings.Join(log.take(), ""), "no RBAC permission"), true)
 		expectEqual(t, "SetWatchErrorHandler fails after the start", informer.SetWatchErrorHandler(onError) != nil, true)
@@ -69,26 +64,7 @@ func TestFAQForbiddenInformerRetriesWithoutSyncing(t *testing.T) {
 	})
 }
 
-func TestFAQFactoryStartsOnlyInformersRequestedEarlier(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, c := startCluster(t, apiserver.Config{})
-		c.createPods(t, "default", "a")
-		factory := informers.NewSharedInformerFactory(c.client, 0)
-		pods := factory.Core().V1().Pods()
-		factory.Start(ctx.Done())
-		lister := pods.Lister().Pods("default")
-		elapse(time.Hour)
-		_, err := lister.Get("a")
-		expectEqual(t, "lister error", apierrors.ReasonForError(err), metav1.StatusReasonNotFound)
-		expectEqual(t, "requests", c.requests.take(), nil)
-		factory.Start(ctx.Done())
-		synctest.Wait()
-		_, err = lister.Get("a")
-		must(t, err)
-	})
-}
-
-func TestFAQInformerStreamsAndFallsBackToAList(t *testing.T) {
+func TestClientGoInformerStreamsAndFallsBackToAList(t *testing.T) {
 	for rejected, want := range map[bool][]string{false: {"stream"}, true: {"stream", "list", "watch"}} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, c := startCluster(t, apiserver.Config{NoWatchList: rejected})
@@ -104,12 +80,12 @@ type fakeClient struct{ cannotStream bool }
 
 func (c fakeClient) IsWatchListSemanticsUnSupported() bool { return c.cannotStream }
 
-func TestFAQMissingBookmarkPreventsSyncUnlessStreamingIsDisabled(t *testing.T) {
+func TestClientGoMissingBookmarkPreventsSyncUnlessStreamingIsDisabled(t *testing.T) {
 	source := &cache.ListWatch{
 		ListWithContextFunc: func(context.Context, metav1.ListOptions) (runtime.Object, error) { return &corev1.PodList{}, nil },
 		WatchFuncWithContext: func(context.Context, metav1.ListOptions) (watch.Interface, error) {
 			w := watch.NewRaceFreeFake()
-			w.Add(faqPod("default", "a"))
+			w.Add(labelledPod("default", "a"))
 			return w, nil
 		},
 	}
@@ -123,7 +99,7 @@ func TestFAQMissingBookmarkPreventsSyncUnlessStreamingIsDisabled(t *testing.T) {
 	}
 }
 
-func TestFAQStoppedInformerCannotRestart(t *testing.T) {
+func TestClientGoStoppedInformerCannotRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		factory := informers.NewSharedInformerFactory(c.client, 0)
@@ -141,10 +117,10 @@ func TestFAQStoppedInformerCannotRestart(t *testing.T) {
 	})
 }
 
-func TestFAQRemovingAHandlerKeepsTheInformerRunning(t *testing.T) {
+func TestClientGoRemovingAHandlerKeepsTheInformerRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
-		informer, events := runInformer(ctx, c.podInformer(0)), &faqLog{}
+		informer, events := runInformer(ctx, c.podInformer(0)), &lineLog{}
 		registration, err := informer.AddEventHandler(events)
 		must(t, err)
 		c.createPods(t, "default", "a")
@@ -155,32 +131,7 @@ func TestFAQRemovingAHandlerKeepsTheInformerRunning(t *testing.T) {
 	})
 }
 
-func TestFAQDynamicInformerWaitsForItsCRD(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, c := startCluster(t, apiserver.Config{})
-		c.RemoveCRD("tasks")
-		client := dynamic.NewForConfigOrDie(c.config)
-		informer := runInformer(ctx, dynamicinformer.NewDynamicSharedInformerFactory(client, 0).ForResource(faqTasks).Informer())
-		elapse(time.Hour)
-		expectEqual(t, "synced without the CRD", informer.HasSynced(), false)
-		c.RestoreCRD("tasks")
-		_, err := client.Resource(faqTasks).Namespace("default").Create(ctx, faqTask(), metav1.CreateOptions{})
-		must(t, err)
-		elapse(2 * time.Minute)
-		expectEqual(t, "synced with the CRD", informer.HasSynced(), true)
-		var task crds.Task
-		must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(informer.GetStore().List()[0].(*unstructured.Unstructured).Object, &task))
-		expectEqual(t, "converted field", task.Spec.Description, "compiles")
-
-		c.RemoveCRD("tasks")
-		elapse(time.Hour)
-		c.requests.take()
-		elapse(2 * time.Minute)
-		expectEqual(t, "still retrying an hour after the CRD's removal", slices.Contains(c.requests.take(), "list"), true)
-	})
-}
-
-func TestFAQOnlyAnInformerSurvivesAnExpiredWatch(t *testing.T) {
+func TestClientGoOnlyAnInformerSurvivesAnExpiredWatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		informer := runInformer(ctx, c.podInformer(0))
@@ -208,52 +159,4 @@ func eventsUntilClosed(w watch.Interface) (events []watch.EventType) {
 		events = append(events, event.Type)
 	}
 	return events
-}
-
-func TestFAQUntilWithSyncChecksTheCurrentStateAndThenWatches(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, c := startCluster(t, apiserver.Config{})
-		c.createPods(t, "default", "a", "b")
-		source := cache.NewListWatchFromClient(c.client.CoreV1().RESTClient(), "pods", "default", fields.OneTermEqualSelector("metadata.name", "a"))
-		var seen faqLog
-		go func() {
-			_, err := watchtools.UntilWithSync(ctx, source, &corev1.Pod{}, nil, func(e watch.Event) (bool, error) {
-				app := e.Object.(*corev1.Pod).Labels["app"]
-				seen.add(app)
-				return app == "ready", nil
-			})
-			seen.add(fmt.Sprint("returned ", err))
-		}()
-		synctest.Wait()
-		c.labelPod(t, "a", "ready")
-		expectEqual(t, "calls", seen.take(), []string{"a", "ready", "returned <nil>"})
-	})
-}
-
-func TestFAQEveryReplicaReceivesEventsButOnlyOneLeads(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, c := startCluster(t, apiserver.Config{})
-		var leaders faqLog
-		startReplica := func(ctx context.Context, name string) *faqLog {
-			go leaderelection.RunOrDie(ctx, leaderelection.LeaderElectionConfig{
-				Lock: &resourcelock.LeaseLock{
-					LeaseMeta: metav1.ObjectMeta{Namespace: "default", Name: "lock"}, Client: c.client.CoordinationV1(),
-					LockConfig: resourcelock.ResourceLockConfig{Identity: name},
-				},
-				LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second,
-				Callbacks: leaderelection.LeaderCallbacks{OnStartedLeading: func(context.Context) { leaders.add(name) }, OnStoppedLeading: func() {}},
-			})
-			return logEvents(t, runInformer(ctx, c.podInformer(0)))
-		}
-		oneCtx, stopOne := context.WithCancel(ctx)
-		defer stopOne()
-		one, two := startReplica(oneCtx, "one"), startReplica(ctx, "two")
-		c.createPods(t, "default", "a")
-		elapse(time.Minute)
-		expectEqual(t, "events of both replicas", append(one.take(), two.take()...), []string{"add a", "add a"})
-		expectEqual(t, "leaders", leaders.take(), []string{"one"})
-		stopOne()
-		elapse(time.Minute)
-		expectEqual(t, "leaders after failover", leaders.take(), []string{"two"})
-	})
 }

@@ -22,20 +22,20 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-// faqCluster is a simulated API server with a client-go clientset. The TestFAQ tests use it to check what docs/learn/faq.md says about client-go.
-type faqCluster struct {
+// testCluster is a simulated API server with a client-go clientset. The TestClientGo tests use it to check what docs/learn says about client-go.
+type testCluster struct {
 	*apiserver.Server
 
 	config   *rest.Config
 	client   *kubernetes.Clientset
-	requests faqLog // the client's verbs; a streaming list is "stream"
+	requests lineLog // the client's verbs; a streaming list is "stream"
 	verdict  func(apiserver.Request) apiserver.Verdict
 }
 
 // startCluster runs a simulated API server on the fake clock of testing/synctest. When the test ends, the context is cancelled and the server stops.
-func startCluster(t *testing.T, config apiserver.Config) (context.Context, *faqCluster) {
+func startCluster(t *testing.T, config apiserver.Config) (context.Context, *testCluster) {
 	t.Helper()
-	c := &faqCluster{verdict: apiserver.NoFaults{}.Request}
+	c := &testCluster{verdict: apiserver.NoFaults{}.Request}
 	config.Interference = c
 	c.Server = apiserver.New(config)
 	transport := &http.Transport{DialContext: c.Connect("test").Dial}
@@ -51,7 +51,7 @@ func startCluster(t *testing.T, config apiserver.Config) (context.Context, *faqC
 	return ctx, c
 }
 
-func (c *faqCluster) Request(r apiserver.Request) apiserver.Verdict {
+func (c *testCluster) Request(r apiserver.Request) apiserver.Verdict {
 	if r.Initial {
 		c.requests.add("stream")
 	} else {
@@ -60,9 +60,9 @@ func (c *faqCluster) Request(r apiserver.Request) apiserver.Verdict {
 	return c.verdict(r)
 }
 
-func (*faqCluster) Event(apiserver.Event) apiserver.EventVerdict { return apiserver.EventVerdict{} }
+func (*testCluster) Event(apiserver.Event) apiserver.EventVerdict { return apiserver.EventVerdict{} }
 
-func faqPod(namespace, name string) *corev1.Pod {
+func labelledPod(namespace, name string) *corev1.Pod {
 	return &corev1.Pod{
 		Namespace: namespace, Name: name, Labels: map[string]string{"app": name},
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "busybox"}}},
@@ -70,17 +70,17 @@ func faqPod(namespace, name string) *corev1.Pod {
 }
 
 // createPods creates pods in a namespace and waits until the informers are idle.
-func (c *faqCluster) createPods(t *testing.T, namespace string, names ...string) {
+func (c *testCluster) createPods(t *testing.T, namespace string, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		_, err := c.Actor("user").Create("pods", faqPod(namespace, name))
+		_, err := c.Actor("user").Create("pods", labelledPod(namespace, name))
 		must(t, err)
 	}
 	synctest.Wait()
 }
 
 // labelPod sets the app label of a pod in the default namespace and waits until the informers are idle.
-func (c *faqCluster) labelPod(t *testing.T, name, value string) {
+func (c *testCluster) labelPod(t *testing.T, name, value string) {
 	t.Helper()
 	_, err := c.Actor("user").Patch("pods", "", types.NamespacedName{Namespace: "default", Name: name}, `{"metadata":{"labels":{"app":"`+value+`"}}}`)
 	must(t, err)
@@ -88,7 +88,7 @@ func (c *faqCluster) labelPod(t *testing.T, name, value string) {
 }
 
 // podInformer returns a pod informer from a new factory, without starting the informer.
-func (c *faqCluster) podInformer(resync time.Duration, options ...informers.SharedInformerOption) cache.SharedIndexInformer {
+func (c *testCluster) podInformer(resync time.Duration, options ...informers.SharedInformerOption) cache.SharedIndexInformer {
 	return informers.NewSharedInformerFactoryWithOptions(c.client, resync, options...).Core().V1().Pods().Informer()
 }
 
@@ -115,44 +115,44 @@ func expectEqual[T any](t *testing.T, what string, got, want T) {
 	}
 }
 
-// faqLog is a list of strings that is safe for concurrent use. As an event handler, it records each event's type and object name.
-type faqLog struct {
+// lineLog is a list of strings that is safe for concurrent use. As an event handler, it records each event's type and object name.
+type lineLog struct {
 	mu    sync.Mutex
 	lines []string
 }
 
-func logEvents(t *testing.T, informer cache.SharedIndexInformer) *faqLog {
+func logEvents(t *testing.T, informer cache.SharedIndexInformer) *lineLog {
 	t.Helper()
-	events := &faqLog{}
+	events := &lineLog{}
 	_, err := informer.AddEventHandler(events)
 	must(t, err)
 	return events
 }
 
-func (l *faqLog) add(line string) {
+func (l *lineLog) add(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.lines = append(l.lines, line)
 }
 
-func (l *faqLog) Write(line []byte) (int, error) {
+func (l *lineLog) Write(line []byte) (int, error) {
 	l.add(string(line))
 	return len(line), nil
 }
 
 // take returns the lines added since the previous call.
-func (l *faqLog) take() (lines []string) {
+func (l *lineLog) take() (lines []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	lines, l.lines = l.lines, nil
 	return lines
 }
 
-func (l *faqLog) OnAdd(o any, _ bool) { l.add("add " + keyOf(o).Name) }
+func (l *lineLog) OnAdd(o any, _ bool) { l.add("add " + keyOf(o).Name) }
 
-func (l *faqLog) OnDelete(o any) { l.add("delete " + keyOf(o).Name) }
+func (l *lineLog) OnDelete(o any) { l.add("delete " + keyOf(o).Name) }
 
-func (l *faqLog) OnUpdate(before, after any) {
+func (l *lineLog) OnUpdate(before, after any) {
 	if before.(metav1.Object).GetResourceVersion() == after.(metav1.Object).GetResourceVersion() {
 		l.add("resync " + keyOf(after).Name)
 		return

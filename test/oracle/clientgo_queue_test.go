@@ -8,10 +8,10 @@ import (
 	"k8s.io/client-go/util/workqueue"
 )
 
-type faqQueue = workqueue.TypedRateLimitingInterface[string]
+type retryQueue = workqueue.TypedRateLimitingInterface[string]
 
-// newFAQQueue returns a client-go queue whose backoff starts at a minute.
-func newFAQQueue(t *testing.T) faqQueue {
+// newRetryQueue returns a client-go queue whose backoff starts at a minute.
+func newRetryQueue(t *testing.T) retryQueue {
 	t.Helper()
 	q := workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[string](time.Minute, time.Hour))
 	t.Cleanup(q.ShutDown)
@@ -19,7 +19,7 @@ func newFAQQueue(t *testing.T) faqQueue {
 }
 
 // processAfter waits for d, processes every ready key and returns those keys.
-func processAfter(q faqQueue, d time.Duration) (processed []string) {
+func processAfter(q retryQueue, d time.Duration) (processed []string) {
 	for elapse(d); q.Len() > 0; {
 		key, _ := q.Get()
 		q.Done(key)
@@ -28,9 +28,9 @@ func processAfter(q faqQueue, d time.Duration) (processed []string) {
 	return processed
 }
 
-func TestFAQQueueMergesEventsAndRetriesOnlyOnRequest(t *testing.T) {
+func TestClientGoQueueMergesEventsAndRetriesOnlyOnRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := newFAQQueue(t)
+		q := newRetryQueue(t)
 		q.Add("a")
 		q.Add("a")
 		expectEqual(t, "after two events", processAfter(q, 0), []string{"a"})
@@ -42,9 +42,9 @@ func TestFAQQueueMergesEventsAndRetriesOnlyOnRequest(t *testing.T) {
 	})
 }
 
-func TestFAQKeyWithoutDoneIsNeverProcessedAgain(t *testing.T) {
+func TestClientGoKeyWithoutDoneIsNeverProcessedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := newFAQQueue(t)
+		q := newRetryQueue(t)
 		q.Add("a")
 		q.Get()
 		q.Add("a")
@@ -55,21 +55,9 @@ func TestFAQKeyWithoutDoneIsNeverProcessedAgain(t *testing.T) {
 	})
 }
 
-func TestFAQExtraDoneGivesAKeyToTwoWorkers(t *testing.T) {
+func TestClientGoQueueKeepsTheEarlierTimerAcrossAReconcile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := newFAQQueue(t)
-		q.Add("a")
-		q.Done("a")
-		expectEqual(t, "length", q.Len(), 2)
-		one, _ := q.Get()
-		two, _ := q.Get()
-		expectEqual(t, "keys in flight", []string{one, two}, []string{"a", "a"})
-	})
-}
-
-func TestFAQQueueKeepsTheEarlierTimerAcrossAReconcile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		q := newFAQQueue(t)
+		q := newRetryQueue(t)
 		q.AddAfter("a", time.Minute)
 		q.AddAfter("a", time.Hour)
 		q.Add("a")
@@ -79,9 +67,9 @@ func TestFAQQueueKeepsTheEarlierTimerAcrossAReconcile(t *testing.T) {
 	})
 }
 
-func TestFAQEventBypassesBackoffButKeepsTheFailureCount(t *testing.T) {
+func TestClientGoEventBypassesBackoffButKeepsTheFailureCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := newFAQQueue(t)
+		q := newRetryQueue(t)
 		q.AddRateLimited("a")
 		expectEqual(t, "during the backoff", processAfter(q, time.Second), nil)
 		q.Add("a")

@@ -14,11 +14,11 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-func TestFAQExistingObjectsAreAddedAsTheInitialList(t *testing.T) {
+func TestClientGoExistingObjectsAreAddedAsTheInitialList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "old")
-		informer, events := c.podInformer(0), &faqLog{}
+		informer, events := c.podInformer(0), &lineLog{}
 		_, err := informer.AddEventHandler(cache.ResourceEventHandlerDetailedFuncs{AddFunc: func(o any, isInInitialList bool) {
 			events.add(fmt.Sprint(keyOf(o).Name, " ", isInInitialList))
 		}})
@@ -29,7 +29,7 @@ func TestFAQExistingObjectsAreAddedAsTheInitialList(t *testing.T) {
 	})
 }
 
-func TestFAQResyncPeriodsOfInformerAndHandler(t *testing.T) {
+func TestClientGoResyncPeriodsOfInformerAndHandler(t *testing.T) {
 	for _, tc := range []struct {
 		informer, handler time.Duration
 		want              []string
@@ -44,7 +44,7 @@ func TestFAQResyncPeriodsOfInformerAndHandler(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, c := startCluster(t, apiserver.Config{})
 			c.createPods(t, "default", "a")
-			informer, events := c.podInformer(tc.informer), &faqLog{}
+			informer, events := c.podInformer(tc.informer), &lineLog{}
 			_, err := informer.AddEventHandlerWithResyncPeriod(events, tc.handler)
 			must(t, err)
 			runInformer(ctx, informer)
@@ -55,11 +55,11 @@ func TestFAQResyncPeriodsOfInformerAndHandler(t *testing.T) {
 	}
 }
 
-func TestFAQEachHandlerIsSequentialAndIndependent(t *testing.T) {
+func TestClientGoEachHandlerIsSequentialAndIndependent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")
-		informer, slow, release := c.podInformer(0), &faqLog{}, make(chan struct{})
+		informer, slow, release := c.podInformer(0), &lineLog{}, make(chan struct{})
 		fast := logEvents(t, informer)
 		_, err := informer.AddEventHandler(cache.ResourceEventHandlerFuncs{UpdateFunc: func(_, o any) {
 			slow.add("event " + o.(*corev1.Pod).Labels["app"] + ", cache " + informer.GetStore().List()[0].(*corev1.Pod).Labels["app"])
@@ -78,7 +78,7 @@ func TestFAQEachHandlerIsSequentialAndIndependent(t *testing.T) {
 	})
 }
 
-func TestFAQRelistSkipsIntermediateVersions(t *testing.T) {
+func TestClientGoRelistSkipsIntermediateVersions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")
@@ -94,10 +94,10 @@ func TestFAQRelistSkipsIntermediateVersions(t *testing.T) {
 	})
 }
 
-func TestFAQDeletionWithAFinalizerIsFirstAnUpdate(t *testing.T) {
+func TestClientGoDeletionWithAFinalizerIsFirstAnUpdate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
-		pods, pod := c.client.CoreV1().Pods("default"), faqPod("default", "a")
+		pods, pod := c.client.CoreV1().Pods("default"), labelledPod("default", "a")
 		pod.Finalizers = []string{"example.com/cleanup"}
 		_, err := pods.Create(ctx, pod, metav1.CreateOptions{})
 		must(t, err)
@@ -112,7 +112,7 @@ func TestFAQDeletionWithAFinalizerIsFirstAnUpdate(t *testing.T) {
 	})
 }
 
-func TestFAQInformerSyncsBeforeItsHandler(t *testing.T) {
+func TestClientGoInformerSyncsBeforeItsHandler(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")

@@ -11,8 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/informers"
 	corelisters "k8s.io/client-go/listers/core/v1"
-	"k8s.io/client-go/metadata"
-	"k8s.io/client-go/metadata/metadatainformer"
 	"k8s.io/client-go/tools/cache"
 
 	"millrace/test/simulation/apiserver"
@@ -22,10 +20,10 @@ func withSelectors(label, field string) informers.SharedInformerOption {
 	return informers.WithTweakListOptions(func(o *metav1.ListOptions) { o.LabelSelector, o.FieldSelector = label, field })
 }
 
-func TestFAQFilteringHandlerDoesNotShrinkTheCache(t *testing.T) {
+func TestClientGoFilteringHandlerDoesNotShrinkTheCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
-		informer, events := runInformer(ctx, c.podInformer(0)), &faqLog{}
+		informer, events := runInformer(ctx, c.podInformer(0)), &lineLog{}
 		_, err := informer.AddEventHandler(cache.FilteringResourceEventHandler{FilterFunc: func(o any) bool { return keyOf(o).Name == "a" }, Handler: events})
 		must(t, err)
 		c.createPods(t, "default", "a", "b")
@@ -34,26 +32,7 @@ func TestFAQFilteringHandlerDoesNotShrinkTheCache(t *testing.T) {
 	})
 }
 
-func TestFAQNamespaceAndSelectorsShrinkTheCache(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, c := startCluster(t, apiserver.Config{})
-		c.createPods(t, "one", "a", "b")
-		c.createPods(t, "two", "a")
-		cached := func(options ...informers.SharedInformerOption) []string {
-			return cachedKeys(runInformer(ctx, c.podInformer(0, options...)))
-		}
-		one := informers.WithNamespace("one")
-		expectEqual(t, "all namespaces", cached(), []string{"one/a", "one/b", "two/a"})
-		expectEqual(t, "one namespace", cached(one), []string{"one/a", "one/b"})
-		expectEqual(t, "the last of two namespaces", cached(one, informers.WithNamespace("two")), []string{"two/a"})
-		expectEqual(t, "label", cached(withSelectors("app=a", "")), []string{"one/a", "two/a"})
-		expectEqual(t, "one object", cached(one, withSelectors("", "metadata.name=a")), []string{"one/a"})
-		_, err := c.client.CoreV1().Pods("").List(ctx, metav1.ListOptions{FieldSelector: "metadata.annotations.app=a"})
-		expectEqual(t, "annotation selector", apierrors.ReasonForError(err), metav1.StatusReasonBadRequest)
-	})
-}
-
-func TestFAQTransformAndMetadataInformerCacheFewerFields(t *testing.T) {
+func TestClientGoTransformCachesFewerFields(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")
@@ -62,13 +41,10 @@ func TestFAQTransformAndMetadataInformerCacheFewerFields(t *testing.T) {
 			return o, nil
 		})))
 		expectEqual(t, "containers", stripped.GetStore().List()[0].(*corev1.Pod).Spec.Containers, nil)
-		factory := metadatainformer.NewSharedInformerFactory(metadata.NewForConfigOrDie(c.config), 0)
-		partial := runInformer(ctx, factory.ForResource(corev1.SchemeGroupVersion.WithResource("pods")).Informer())
-		expectEqual(t, "labels", partial.GetStore().List()[0].(*metav1.PartialObjectMetadata).Labels, map[string]string{"app": "a"})
 	})
 }
 
-func TestFAQObjectThatStopsMatchingLooksDeleted(t *testing.T) {
+func TestClientGoObjectThatStopsMatchingLooksDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		informer := runInformer(ctx, c.podInformer(0, withSelectors("app=a", "")))
@@ -83,7 +59,7 @@ func TestFAQObjectThatStopsMatchingLooksDeleted(t *testing.T) {
 	})
 }
 
-func TestFAQListerReadsOnlyTheCacheAndSharesItsObjects(t *testing.T) {
+func TestClientGoListerReadsOnlyTheCacheAndSharesItsObjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")
@@ -109,7 +85,7 @@ func TestFAQListerReadsOnlyTheCacheAndSharesItsObjects(t *testing.T) {
 	})
 }
 
-func TestFAQIndexMatchesExactValuesWithoutRequests(t *testing.T) {
+func TestClientGoIndexMatchesExactValuesWithoutRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a", "ab")

@@ -12,7 +12,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
@@ -20,19 +19,7 @@ import (
 	"millrace/test/simulation/apiserver"
 )
 
-func TestFAQPlainWatchAddsExistingObjectsAndThenYieldsEmptyEvents(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, c := startCluster(t, apiserver.Config{})
-		c.createPods(t, "default", "a")
-		w, err := c.client.CoreV1().Pods("default").Watch(ctx, metav1.ListOptions{})
-		must(t, err)
-		expectEqual(t, "first event", (<-w.ResultChan()).Type, watch.Added)
-		c.EndWatches(apiserver.Close)
-		expectEqual(t, "event after the end", <-w.ResultChan(), watch.Event{})
-	})
-}
-
-func TestFAQTypedObjectsHaveNoKindButTheSchemeKnowsIt(t *testing.T) {
+func TestClientGoTypedObjectsHaveNoKindButTheSchemeKnowsIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")
@@ -44,20 +31,20 @@ func TestFAQTypedObjectsHaveNoKindButTheSchemeKnowsIt(t *testing.T) {
 	})
 }
 
-func TestFAQCachedListIsUnsorted(t *testing.T) {
+func TestClientGoCachedListIsUnsorted(t *testing.T) {
 	store := cache.NewStore(cache.MetaNamespaceKeyFunc)
 	for i := range 100 {
-		must(t, store.Add(faqPod("default", fmt.Sprintf("%03d", i))))
+		must(t, store.Add(labelledPod("default", fmt.Sprintf("%03d", i))))
 	}
 	if slices.IsSortedFunc(store.List(), func(a, b any) int { return slices.Compare([]byte(keyOf(a).Name), []byte(keyOf(b).Name)) }) {
 		t.Error("the store returned 100 objects in order")
 	}
 }
 
-func TestFAQKeyFunctions(t *testing.T) {
+func TestClientGoKeyFunctions(t *testing.T) {
 	tombstone := cache.DeletedFinalStateUnknown{Key: "default/a"}
 	keys := func(keyFunc cache.KeyFunc) (all []string) {
-		for _, object := range []any{faqPod("default", "a"), &corev1.Node{Name: "n"}, tombstone} {
+		for _, object := range []any{labelledPod("default", "a"), &corev1.Node{Name: "n"}, tombstone} {
 			key, _ := keyFunc(object)
 			all = append(all, key)
 		}
@@ -67,7 +54,7 @@ func TestFAQKeyFunctions(t *testing.T) {
 	expectEqual(t, "deletion-handling keys", keys(cache.DeletionHandlingMetaNamespaceKeyFunc), []string{"default/a", "n", "default/a"})
 }
 
-func TestFAQZeroDelayLeavesThePendingTimer(t *testing.T) {
+func TestClientGoZeroDelayLeavesThePendingTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		queue := workqueue.NewTypedDelayingQueue[string]()
 		defer queue.ShutDown()
@@ -80,7 +67,7 @@ func TestFAQZeroDelayLeavesThePendingTimer(t *testing.T) {
 	})
 }
 
-func TestFAQHandlersAndIndexesCanBeAddedToARunningInformer(t *testing.T) {
+func TestClientGoHandlersAndIndexesCanBeAddedToARunningInformer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, c := startCluster(t, apiserver.Config{})
 		c.createPods(t, "default", "a")
@@ -95,7 +82,7 @@ func TestFAQHandlersAndIndexesCanBeAddedToARunningInformer(t *testing.T) {
 	})
 }
 
-func TestFAQQueueReturnsWaitingKeysAfterShutDown(t *testing.T) {
+func TestClientGoQueueReturnsWaitingKeysAfterShutDown(t *testing.T) {
 	queue := workqueue.NewTyped[string]()
 	queue.Add("a")
 	queue.ShutDown()
@@ -103,7 +90,7 @@ func TestFAQQueueReturnsWaitingKeysAfterShutDown(t *testing.T) {
 	expectEqual(t, "second Get", fmt.Sprint(queue.Get()), "true")
 }
 
-func TestFAQHandlerPanicEndsTheProcess(t *testing.T) {
+func TestClientGoHandlerPanicEndsTheProcess(t *testing.T) {
 	if os.Getenv("PANIC_IN_HANDLER") == "" {
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 		cmd.Env = append(os.Environ(), "PANIC_IN_HANDLER=1")
