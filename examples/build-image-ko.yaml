@@ -8,7 +8,7 @@ spec:
   params:
   - {name: url, value: https://git.example.com/team/app.git}
   - {name: image, value: registry.example.com/team/app:v1}
-  serviceAccountName: builder
+  serviceAccountName: ci
   podTemplate:
     securityContext:
       runAsNonRoot: true

@@ -15,6 +15,6 @@ spec:
     volumeClaimTemplate:
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
   taskRunTemplate:
-    serviceAccountName: builder
+    serviceAccountName: ci
     podTemplate:
       hostUsers: false

@@ -89,6 +89,11 @@ func newImageGuide(t *testing.T, level string, files map[string]string) imageGui
 		"REGISTRY="+registry, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary")
 	s := space{t, shell.namespace}
 	s.kubectl("label", "namespace", s.ns, "pod-security.kubernetes.io/enforce="+level)
+	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "guides/credentials.md"), -1) { // the guide links there for the login
+		if strings.Contains(block[4], "create serviceaccount") || strings.Contains(block[4], "create secret docker-registry") {
+			shell.run(block[4])
+		}
+	}
 	return imageGuide{shell, s, host, registry}
 }
 

@@ -18,7 +18,7 @@ import (
 func TestOnPushGuideCancelsThePreviousRunOfABranch(t *testing.T) {
 	t.Parallel()
 	shell := newPageShell(t, program(t))
-	shell.follow("guides/pull-requests.md")
+	shell.follow("guides/pull-requests.md#Run on every push")
 	s, template := space{t, shell.namespace}, triggerTemplateRun(t, "../../examples/on-push-triggers.yaml")
 	s.must("create", "quota", "no-pods", "--hard=pods=0")
 	s.must("wait", "quota/no-pods", "--for=jsonpath={.status.hard.pods}=0", "--timeout="+patience.String())

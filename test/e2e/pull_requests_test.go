@@ -14,21 +14,20 @@ import (
 // The test runs the commands that need no Pipelines-as-Code, and then uses the guide's namespace. Package test/pullrequests plays the rest.
 func TestPullRequestGuideRunsLocally(t *testing.T) {
 	t.Parallel()
-	const page = "guides/pull-requests.md"
 	caches, cli := serveCacheRegistry(t)+"/team/app", program(t)
 	shell := newPageShell(t, cli, "REPOSITORY=https://git.example.com/team/app", "GIT_SERVER=gitea", "GIT_TOKEN=canary", "CACHES="+caches,
 		"REGISTRY_USER=robot$ci", `REGISTRY_PASSWORD=it's "made": up`)
 	shell.run("git init --quiet")
 	testimage.LoadGit(t)
-	shell.follow(page)
+	shell.follow("guides/pull-requests.md#Write the pipeline")
 
-	blocks := pageBlock.FindAllStringSubmatch(readDoc(t, page), -1)
-	apply := blocks[slices.IndexFunc(blocks, func(block []string) bool { return strings.Contains(block[4], "kind: Repository") })][4]
+	apply := readDoc(t, "../examples/pull-requests/create-namespace.sh")
 	withoutRepository, _, _ := strings.Cut(apply, "---\napiVersion: pipelinesascode")
-	apply = "NAMESPACE=" + shell.namespace + "\n" + withoutRepository + apply[strings.Index(apply, "\nEOF\n")+1:]
+	apply = "NAMESPACE=" + shell.namespace + "\n" + withoutRepository + apply[strings.LastIndex(apply, "\nEOF\n")+1:]
 
 	s := space{t, shell.namespace}
-	_, secret, _ := strings.Cut(shell.run(apply), "The webhook secret is ")
+	_, secret, _ := strings.Cut(shell.run("unset CACHES REGISTRY_USER REGISTRY_PASSWORD\n"+apply), "The webhook secret is ")
+	s.expectOutput(s.must("get", "secret", "registry", "--ignore-not-found"), "")
 	s.expectOutput(strconv.Itoa(len(strings.TrimSpace(secret))), "40")
 	s.expectParts(shell.run(apply), secret)
 	shell.run(`echo 'test -e "$CCACHE_DIR/file" && echo Found as $(id -u); date >"$CCACHE_DIR/file"' >test.sh

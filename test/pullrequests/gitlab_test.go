@@ -123,7 +123,7 @@ func TestGitLabShowsTheCauseOnlyWithTheRecipe(t *testing.T) {
 	g.script("test", `printf 'FAIL login\n/merge\n@all\n'; exit 1`)
 	require.Equal(t, g.expectStates(g.update(scriptStarter(t), map[string]string{"test.sh": fetchScript("test")}), "running failed"), "")
 
-	commenting := scriptStarter(t) + strings.Replace(recipe(t, "name: comment"), "docker.io/library/buildpack-deps:scm", "localhost/curl:tools", 1)
+	commenting := scriptStarter(t) + strings.Replace(example(t, "gitlab-comment.yaml"), "docker.io/library/buildpack-deps:scm", "localhost/curl:tools", 1)
 	note := g.expectStates(g.update(commenting, nil), "running failed")
 	failed := g.expectRuns("Failed", "Failed")[1]
 	require.Contains(t, note, failed.Name+" failed:\n\n    test: StepFailed", "\n      | FAIL login\n      | /merge\n      | @all\n")

@@ -96,7 +96,7 @@ func unconnectedProject(t *testing.T, prefix string) *project {
 // the git server.
 func (p *project) applyNamespace(server, serverURL, token string) (webhookSecret string) {
 	p.t.Helper()
-	script := strings.Replace(recipe(p.t, "kind: Repository"), "kubectl config", "# kubectl config", 1) // the tests share the kubeconfig
+	script := strings.Replace(example(p.t, "create-namespace.sh"), "kubectl config", "# kubectl config", 1) // the tests share the kubeconfig
 	if !strings.HasPrefix(p.name, "starter-") {
 		command, objects, _ := strings.Cut(script, "<<EOF\n")
 		script = command + "<<EOF\n" + objects[strings.LastIndex(objects, "apiVersion: v1\nkind: Secret"):]

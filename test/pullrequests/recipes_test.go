@@ -23,6 +23,12 @@ func recipe(t *testing.T, text string) string {
 	return ""
 }
 
+// example returns a file in examples/pull-requests, which the guide links to.
+func example(t *testing.T, name string) string {
+	t.Helper()
+	return require.ReadFile(t, "../../examples/pull-requests/"+name)
+}
+
 func TestRecipeSkipsATaskByChangedPath(t *testing.T) {
 	p := scenario(t)
 	when := strings.Replace(strings.ReplaceAll(recipe(t, "files.all"), "\n", "\n      "), "docs/", "manual/", 1)
@@ -46,7 +52,7 @@ func TestRecipeRunsEveryNight(t *testing.T) {
 	p.expectStarted("a")
 	p.kubectl("create", "secret", "generic", "incoming", "--from-literal=secret=0123")
 	p.kubectl("patch", "repository", "app", "--type=merge", "-p", strings.Split(recipe(t, "webhook-url"), "'")[1])
-	p.create(strings.Replace(recipe(t, "CronJob"), "pipelines-as-code-controller.pipelines-as-code:8080", p.webhook, 1)) // a devcluster has no DNS
+	p.create(strings.Replace(example(t, "nightly.yaml"), "pipelines-as-code-controller.pipelines-as-code:8080", p.webhook, 1)) // a devcluster has no DNS
 
 	// The second night reuses nothing of the first.
 	for _, reasons := range [][]string{{"Succeeded", "Succeeded"}, {"Succeeded", "Succeeded", "Succeeded"}} {
