@@ -1,5 +1,5 @@
 # A TaskRun that pauses when its step `check` fails. Needs enable-api-fields: alpha.
-# page: docs/use/local-runs.md
+# page: test/e2e/walkthroughs/flags/breakpoints.md
 apiVersion: tekton.dev/v1
 kind: TaskRun
 metadata:

@@ -1,5 +1,5 @@
 # A failed task keeps its log, and a finally task reads why it failed.
-# page: docs/use/describe.md
+# page: test/e2e/walkthroughs/failures.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -1,5 +1,5 @@
 # A Task that changes one uploaded file and counts its runs, for the flags -w, --out and --cache of `millrace run`.
-# page: docs/use/local-runs.md
+# page: test/e2e/walkthroughs/local-files.md
 apiVersion: tekton.dev/v1
 kind: Task
 metadata:

@@ -1,5 +1,5 @@
 # A Task and a Pipeline to try `millrace run` with: one task picks a version, and the next one packages it.
-# page: docs/use/local-runs.md
+# page: test/e2e/walkthroughs/run-named-files.md
 apiVersion: tekton.dev/v1
 kind: Task
 metadata:

@@ -1,5 +1,5 @@
 # A step that reserves ten times the memory that it needs.
-# page: docs/use/describe.md
+# page: test/e2e/walkthroughs/resources.md
 apiVersion: tekton.dev/v1
 kind: PipelineRun
 metadata:

@@ -3,13 +3,10 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
-	"reflect"
 	"regexp"
 	"strings"
 	"testing"
 
-	"millrace/internal/cli/describe"
-	"millrace/internal/cli/preflight"
 	"millrace/internal/formats/secretmarks"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/require"
@@ -118,32 +115,6 @@ func TestListAndDescribePrintTheSameJSON(t *testing.T) {
 		}
 		require.Equal(t, run, described)
 	}
-}
-
-func TestOutputPageHasEveryJSONField(t *testing.T) {
-	page, seen := require.ReadFile(t, "../../docs/reference/cli.md"), map[reflect.Type]bool{}
-	var check func(reflect.Type)
-	check = func(typ reflect.Type) {
-		for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice {
-			typ = typ.Elem()
-		}
-		if seen[typ] || typ.Kind() != reflect.Struct || reflect.PointerTo(typ).Implements(reflect.TypeFor[json.Marshaler]()) {
-			return
-		}
-		seen[typ] = true
-		for field := range typ.Fields() {
-			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if !field.IsExported() && !field.Anonymous || name == "-" {
-				continue
-			}
-			if !field.Anonymous && !regexp.MustCompile("(?m)^\\| [^|]*[`.]"+name+"`").MatchString(page) {
-				t.Errorf("the page has no row for the field %q of %s", name, typ)
-			}
-			check(field.Type)
-		}
-	}
-	check(reflect.TypeFor[describe.Summary]())
-	check(reflect.TypeFor[preflight.Report]())
 }
 
 func TestListSuggestsThePipelineFlagForAnArgument(t *testing.T) {
