@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -22,9 +23,10 @@ func TestArchiveLosesNoRunWhileResultsIsStopped(t *testing.T) {
 	if system("get", "deployment", "tekton-results-watcher", "--ignore-not-found") == "" {
 		t.Skip("Tekton Results is not installed")
 	}
-	blocks := regexp.MustCompile("(?s)```\\w+\n(.*?)```").FindAllStringSubmatch(require.ReadFile(t, "../../docs/operate/cleanup.md"), -1)
+	blocks := regexp.MustCompile("(?s)```\\w+\n(.*?)```").FindAllStringSubmatch(readDoc(t, "operate/cleanup.md#Archive runs"), -1)
 	policy := t.TempDir() + "/policy.yaml"
-	require.NoError(t, os.WriteFile(policy, []byte(strings.NewReplacer("3600", "5", "600", "0").Replace(blocks[0][1])), 0o600))
+	const configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: tekton-pruner-default-spec}\ndata:\n  global-config: %q\n"
+	require.NoError(t, os.WriteFile(policy, fmt.Appendf(nil, configMap, strings.NewReplacer("3600", "5", "600", "0").Replace(blocks[0][1])), 0o600))
 	system("apply", "-f", policy)
 	defer system("delete", "-f", policy)
 

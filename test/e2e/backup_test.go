@@ -108,7 +108,7 @@ func (s space) sampleContents() []unstructured.Unstructured {
 func TestDocumentedBackupRestoresEqualData(t *testing.T) {
 	t.Parallel()
 	var backup, restore string
-	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "operate/cleanup.md"), -1) {
+	for _, block := range pageBlock.FindAllStringSubmatch(readDoc(t, "operate/cleanup.md#Back up and restore"), -1) {
 		if strings.Contains(block[4], "jq ") {
 			restore = block[4]
 		} else if strings.Contains(block[4], "backup.json") {
@@ -135,6 +135,9 @@ func TestDocumentedBackupRestoresEqualData(t *testing.T) {
 	var owner corev1.Service
 	require.NoError(t, json.Unmarshal([]byte(source.must("create", "service", "externalname", "owner", "--external-name=example.com", "-o", "json")), &owner))
 	create(from.namespace, metav1.OwnerReference{APIVersion: "v1", Kind: "Service", Name: owner.Name, UID: owner.UID})
+	// Kubernetes creates this ServiceAccount in every namespace, so the restore must replace it.
+	source.must("wait", "--for=create", "serviceaccount/default")
+	source.must("annotate", "serviceaccount/default", "millrace.dev/fail-fast=true")
 	from.run(backup)
 	from.run(restore) // while every object exists
 	source.must("delete", backedUp, "--all", "--wait=false")
@@ -143,6 +146,7 @@ func TestDocumentedBackupRestoresEqualData(t *testing.T) {
 	for _, to := range []pageShell{from, other} {
 		target := space{t, to.namespace}
 		to.run(restore)
+		require.Equal(t, target.field("serviceaccount/default", "{.metadata.annotations}"), `{"millrace.dev/fail-fast":"true"}`)
 		got := target.sampleContents()
 		target.must("delete", backedUp, "-l", "sample", "--wait=false")
 		create(to.namespace)

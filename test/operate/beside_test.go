@@ -131,7 +131,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	b.succeeds("team-b", "after")
 	b.wantConversionBy("millrace-webhook/convert")
 	b.wantSettings(settings, "step 3")
-	b.follow(returnSection, "kubectl")
+	b.follow(returnSection, "kubectl apply")
 	b.start("team-b", "invalid", "labels: {invalid-for-tekton: 'true'}", "")
 	b.succeeds("team-b", "invalid")
 	b.follow(controllerSection, "--replicas=1")

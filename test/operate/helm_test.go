@@ -12,11 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"millrace/test/util/require"
 	"millrace/test/util/testcluster"
 )
-
-const helmPage = "docs/operate/install.md"
 
 // heldRun is a PipelineRun with two tasks, which append their TaskRun names to a file on the node. The first task blocks until the
 // test creates the file NAME.go ("go ahead", not Go source).
@@ -71,17 +68,17 @@ type helmTest struct {
 	crds       string // the UIDs of the CRDs, which must not change
 }
 
-// The test runs every command in docs/operate/install.md. A PipelineRun is in flight during each command that changes an installation.
+// The test runs every command in the manual's sections on Helm. A PipelineRun is in flight during each command that changes an installation.
 func TestHelmCommandsKeepRunsAndCRDs(t *testing.T) {
 	if os.Getenv("TREES") == "" {
 		t.Fatal("TREES must name the checkout of this version; run make e2e WHAT=helm")
 	}
-	left, applies := blocks(helmPage, require.ReadFile(t, "../../"+helmPage)), 0
+	left, applies := helmBlocks(t), 0
 	h := &helmTest{installTest: &installTest{t: t, c: newCluster(t)}}
 	h.new = docRunner{t: t, left: &left, applies: &applies, replace: []string{
 		"REGISTRY", h.registry(), "CHART", ".build/manifests/chart", "NAMESPACE", "openshift-pipelines", "TEAM", "team",
 	}}.in(filepath.Join(os.Getenv("TREES"), "new", "millrace"), "one")
-	h.new.run(h.new.take(helmPage, "Install", "make push"))
+	h.new.run(h.new.take(installPage, "Helm chart", "make push"))
 	h.load(h.new)
 	h.new.run("kubectl create namespace team")
 
@@ -103,8 +100,8 @@ func TestHelmCommandsKeepRunsAndCRDs(t *testing.T) {
 func (h *helmTest) installUpgradeAndUninstall() {
 	const section, get = "Upgrade, roll back and uninstall", "kubectl -n tekton-pipelines get "
 	h.wantFailure("helm install millrace CHART --set mode=trial", "needs Tekton's CRDs")
-	must(h.t, os.WriteFile(filepath.Join(h.new.dir, "values.yaml"), []byte(h.new.take(helmPage, "Install", "replicas")), 0o644))
-	install := h.new.take(helmPage, "Install", "helm install")
+	must(h.t, os.WriteFile(filepath.Join(h.new.dir, "values.yaml"), []byte(h.new.take(installPage, "Values", "replicas")), 0o644))
+	install := h.new.take(installPage, "Install the chart", "helm install")
 	h.new.run(install)
 	h.crds = h.crdUIDs()
 	h.checkReleaseSize()
@@ -121,13 +118,13 @@ func (h *helmTest) installUpgradeAndUninstall() {
 		`sed -i 's/^    singular: task$/&\n    shortNames: [tsk]/' crds/tekton.dev_tasks.yaml` + "\n" +
 		"make manifests IMAGE=REGISTRY/millrace:two VERSION=2.0.0\n" +
 		"sed -i 's/minutes: 90/minutes: 120/' values.yaml")
-	h.during("upgrade", h.new.take(helmPage, section, "helm upgrade"))
+	h.during("upgrade", h.new.take(installPage, section, "helm upgrade"))
 	wantState("two", "tsk", "2h0m0s")
-	h.during("rollback", h.new.take(helmPage, section, "helm rollback"))
+	h.during("rollback", h.new.take(installPage, section, "helm rollback"))
 	wantState("one", "", "1h30m0s")
 
 	h.start("uninstall")
-	h.new.run(h.new.take(helmPage, section, "helm uninstall"))
+	h.new.run(h.new.take(installPage, section, "helm uninstall"))
 	h.wantOutput("kubectl get -A deployments,clusterroles,mutatingwebhookconfigurations -l app.kubernetes.io/part-of=millrace -o name", "")
 	h.wantOutput(get+"configmap/feature-flags -o jsonpath={.data.enable-api-fields}", "alpha")
 	h.wantOutput("kubectl get namespace tekton-pipelines tekton-pipelines-resolvers -o jsonpath={..phase}", "Active Active")
@@ -150,7 +147,7 @@ func (h *helmTest) leaveFullMode() {
 }
 
 func (h *helmTest) besideTekton() {
-	const section, kubectl = "Beside Tekton", "kubectl -n openshift-pipelines "
+	const section, kubectl = "With Helm", "kubectl -n openshift-pipelines "
 	// Remove spec.conversion from the CRDs, because the fake Tekton has no conversion webhook.
 	h.new.run("kubectl apply -f .build/manifests/crds.yaml\nkubectl create namespace NAMESPACE\n" +
 		"kubectl label crds --all --overwrite app.kubernetes.io/part-of=tekton-pipelines\n" +
@@ -162,15 +159,15 @@ func (h *helmTest) besideTekton() {
 	h.wantFailure("helm install millrace CHART --set mode=trial", "pass --namespace openshift-pipelines")
 	before := sh(h.t, h.new.dir, tektonsVersions)
 
-	h.new.run(h.new.take(helmPage, section, "helm install"))
+	h.new.run(h.new.take(migrationPage, section, "helm install"))
 	testcluster.Eventually(h.t, time.Minute, "the webhook to label runs", func() bool {
 		return strings.Contains(h.dryRun("v1", "{.metadata.labels}").out, "millrace.dev/engine")
 	})
-	h.during("controller-only", h.new.take(helmPage, section, "helm upgrade"))
+	h.during("controller-only", h.new.take(migrationPage, section, "helm upgrade"))
 	h.during("back-to-trial", "helm rollback millrace --namespace NAMESPACE --wait")
 	h.wantOutput(tektonsVersions, before)
 
-	full := h.new.take(helmPage, section, "helm upgrade")
+	full := h.new.take(migrationPage, section, "helm upgrade")
 	h.new.run(kubectl + "delete deployment tekton-pipelines-controller")
 	h.protect(full)
 	// Make Helm fail to take over Tekton's CRDs, by omitting --force-conflicts. The automatic rollback must not delete those CRDs.
@@ -187,7 +184,7 @@ func (h *helmTest) takeOverKustomize() {
 	h.new.run("kubectl delete namespace tekton-pipelines tekton-pipelines-resolvers --ignore-not-found\nkubectl apply -f .build/manifests/single.yaml\n" +
 		"kubectl -n tekton-pipelines rollout status deployment/millrace-controller")
 	h.crds = h.crdUIDs()
-	install := h.new.take(helmPage, "Take over a kustomize installation", "helm install")
+	install := h.new.take(installPage, "Take over a kustomize installation", "helm install")
 	h.protect(install)
 	h.wantFailure("helm install millrace CHART --namespace tekton-pipelines", "invalid ownership metadata")
 	h.during("take-over", install)
@@ -246,7 +243,7 @@ func (h *helmTest) removeAll(namespace string) {
 	h.new.run("kubectl -n team delete pipelineruns,taskruns --all\nhelm uninstall millrace --wait --namespace " + namespace)
 	h.checkCRDsKept()
 	if h.deleteData == "" {
-		h.deleteData = h.new.take(helmPage, "Upgrade, roll back and uninstall", "kubectl annotate")
+		h.deleteData = h.new.take(installPage, "Upgrade, roll back and uninstall", "kubectl annotate")
 	}
 	h.wantFailure("kubectl delete -f .build/manifests/crds.yaml", "millrace-data")
 	h.new.run(h.deleteData)

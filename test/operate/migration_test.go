@@ -18,12 +18,11 @@ import (
 )
 
 const (
-	migrationPage = "docs/operate/migration.md"
-	tekton        = "system:serviceaccount:" + system + ":tekton-pipelines-controller"
+	tekton = "system:serviceaccount:" + system + ":tekton-pipelines-controller"
 
 	trialSection, controllerSection, replaceSection = "Run alongside Tekton", "Replace the controller", "Replace Tekton"
 	returnSection, removeSection                    = "Return to Tekton", "Remove Millrace"
-	templateSection                                 = "With helm template" // in helmPage
+	templateSection                                 = "With helm template"
 )
 
 // templatesWithPVC returns templates for runs whose tasks pass a value through a PVC. Tekton and Millrace name PVCs differently, so the
@@ -49,7 +48,7 @@ type migration struct {
 	t      *testing.T
 	c      *cluster
 	dir    string  // the checkout in which the commands run
-	blocks []block // of the migration and Helm pages
+	blocks []block // of the migration and installation pages
 	tool   string
 }
 
@@ -67,7 +66,7 @@ func newMigration(t *testing.T, release string) *migration {
 		must(t, os.CopyFS(filepath.Join(m.dir, dir), os.DirFS("../../"+dir)))
 	}
 	placeholders := strings.NewReplacer("REGISTRY", "localhost", "TAG", os.Getenv("IMAGE_TAG"), "CHART", os.Getenv("CHART"), " NAMESPACE", " "+system)
-	for _, page := range []string{migrationPage, helmPage} {
+	for _, page := range []string{migrationPage, installPage} {
 		m.blocks = append(m.blocks, blocks(page, placeholders.Replace(require.ReadFile(t, "../../"+page)))...)
 	}
 	for dir, section := range map[string]string{"trial": trialSection, "controller-only": controllerSection, "mine": replaceSection, "back": returnSection} {
@@ -96,7 +95,7 @@ func (m *migration) follow(section, text string) {
 	}
 }
 
-// run runs one command of the migration page, or the Helm page's replacement for it.
+// run runs one command of the migration page, or the Helm command that replaces it.
 func (m *migration) run(line string) {
 	m.t.Helper()
 	line = m.withTool(line)
@@ -120,7 +119,7 @@ func (m *migration) withTool(line string) string {
 	case m.tool == withHelm && deletes:
 		line = m.block("Upgrade, roll back and uninstall", "helm uninstall")
 	case m.tool == withHelm:
-		line, _, _ = strings.Cut(m.block("Beside Tekton", "mode="+mode), "\n")
+		line, _, _ = strings.Cut(m.block("With Helm", "mode="+mode), "\n")
 	case deletes:
 		line = m.block(templateSection, "kubectl delete")
 	case mode == "full": // with a setting, the ConfigMap is applied too

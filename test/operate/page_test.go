@@ -63,6 +63,7 @@ const (
 	installPage   = "docs/operate/install.md"
 	upgradePage   = installPage
 	deleteSection = "Delete the data" // of installPage
+	migrationPage = "docs/operate/migration.md"
 	shardingPage  = "docs/operate/scaling.md"
 	releasePage   = "hack/dist/README.md" // make release copies it to dist/
 )
@@ -86,6 +87,36 @@ func commands(t *testing.T) (all []block) {
 		}
 	}
 	return all
+}
+
+// helmBlocks returns the code blocks of the section "Helm chart" of installPage, and of the section "With Helm" of migrationPage.
+func helmBlocks(t *testing.T) (all []block) {
+	t.Helper()
+	for _, c := range []struct{ page, heading string }{{installPage, "## Helm chart\n"}, {migrationPage, "## With Helm\n"}} {
+		_, section, found := strings.Cut(require.ReadFile(t, "../../"+c.page), "\n"+c.heading)
+		if !found {
+			t.Fatalf("%s has no section %q", c.page, c.heading)
+		}
+		section, _, _ = strings.Cut(section, "\n## ")
+		all = append(all, blocks(c.page, c.heading+section)...)
+	}
+	return all
+}
+
+// The Helm test and the migration tests pick these blocks by heading and order. They need a cluster, so this test reports a change sooner.
+func TestHelmSectionsHaveTheCommandsThatTheClusterTestsRun(t *testing.T) {
+	var got []string
+	for _, b := range helmBlocks(t) {
+		got = append(got, b.heading+": "+strings.Join(strings.Fields(b.text)[:2], " "))
+	}
+	const lifecycle, template = "Upgrade, roll back and uninstall: ", "With helm template: "
+	require.Equal(t, got, []string{
+		"Helm chart: make push", "Values: replicas: 2", "Install the chart: helm install",
+		lifecycle + "helm upgrade", lifecycle + "helm rollback", lifecycle + "helm uninstall", lifecycle + "kubectl annotate",
+		"Take over a kustomize installation: helm install",
+		"With Helm: helm install", "With Helm: helm upgrade", "With Helm: helm upgrade",
+		template + "helm template", template + "kubectl -n", template + "helm template",
+	})
 }
 
 func TestInstallDocSectionsEachContainCommands(t *testing.T) {

@@ -61,7 +61,7 @@ func (p *installTest) scaleShards() {
 		w.checkExactlyOnce(p.t, c.audited)
 	}
 	sh(p.t, p.new.dir, "kubectl delete namespace --wait=false "+strings.Join(teams, " "))
-	p.validateScaledOverlay()
+	p.validateScaledOverlay(sharded)
 	p.writeKustomization(p.new, single)
 }
 
@@ -184,9 +184,9 @@ func (c *shardingTest) checkWhyQueriesOwner() {
 
 // validateScaledOverlay checks that the documented kustomization for more replicas passes a strict server-side dry
 // run. A test in hack/tools/manifests checks the rendered objects.
-func (p *installTest) validateScaledOverlay() {
+func (p *installTest) validateScaledOverlay(sharded string) {
 	p.t.Helper()
-	p.writeKustomization(p.new, p.new.take(shardingPage, "Change the replica count", "apiVersion:"))
+	p.writeKustomization(p.new, sharded+"\n"+p.new.take(shardingPage, "Change the replica count", "replicas:"))
 	sh(p.t, p.new.dir, "kubectl apply -k ../mine --dry-run=server --validate=strict --warnings-as-errors")
 }
 

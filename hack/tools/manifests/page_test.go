@@ -3,12 +3,16 @@ package main
 import (
 	"bytes"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"sigs.k8s.io/yaml"
 )
 
 // manual returns the text of all pages in docs.
@@ -25,37 +29,86 @@ func manual(t *testing.T) string {
 	return text.String()
 }
 
-// Each kustomization in the manual is built where a user would put it: in a folder next to the checkout.
-func TestDocumentedKustomizationsBuild(t *testing.T) {
+var (
+	indentedBlock = regexp.MustCompile(`(?m)(?:^    .*\n)+`)
+	yamlBlock     = regexp.MustCompile("(?ms)^```yaml\n(.*?)^```$")
+
+	// kustomizationLine matches a line that marks a code block as a kustomization of Millrace, or as a part of one.
+	kustomizationLine = regexp.MustCompile(`(?m)^(resources: \[\.\./millrace/|patches:|(components: \[|- )\.\./millrace/manifests/components/)`)
+)
+
+// kustomizationsIn returns the code blocks of markdown that are a kustomization, or lines to put into one.
+func kustomizationsIn(markdown string) (found []string) {
+	for _, block := range indentedBlock.FindAllString(markdown, -1) {
+		found = append(found, strings.ReplaceAll("\n"+block, "\n    ", "\n"))
+	}
+	for _, block := range yamlBlock.FindAllStringSubmatch(markdown, -1) {
+		found = append(found, block[1])
+	}
+	return slices.DeleteFunc(found, func(block string) bool { return !kustomizationLine.MatchString(block) })
+}
+
+// newUserBuild copies the manifests to where a user has them. The returned function builds the installation page's kustomization in a
+// folder next to that checkout, after it has added or replaced the top-level keys that lines sets.
+func newUserBuild(t *testing.T) func(lines string) []byte {
+	t.Helper()
 	folder := t.TempDir()
 	must(t, os.CopyFS(filepath.Join(folder, "millrace", "manifests"), os.DirFS(manifestsDir)))
 	must(t, os.CopyFS(filepath.Join(folder, "millrace", "crds"), os.DirFS(filepath.Join(manifestsDir, "..", "crds"))))
 	root := filepath.Join(folder, "mine")
 	must(t, os.MkdirAll(root, 0o755))
-	n := 0
-	for _, block := range regexp.MustCompile(`(?m)(?:^    .*\n)+`).FindAllString(manual(t), -1) {
-		text := regexp.MustCompile(`(?m)^    `).ReplaceAllString(block, "")
-		if !strings.Contains(text, "resources: [../millrace/") {
-			continue
-		}
-		n++
-		built := kustomized(t, root, text)
-		decoded(t, "a kustomization of the page", built)
+	base := kustomizationsIn(read(t, "docs", "operate", "install.md"))[0]
+	return func(lines string) []byte {
+		t.Helper()
+		var whole, changes map[string]any
+		must(t, yaml.UnmarshalStrict([]byte(base), &whole))
+		must(t, yaml.UnmarshalStrict([]byte(lines), &changes))
+		maps.Copy(whole, changes)
+		text, err := yaml.Marshal(whole)
+		must(t, err)
+		built := kustomized(t, root, string(text))
+		decoded(t, lines, built)
 		if !bytes.Contains(built, []byte("image: REGISTRY/millrace:TAG")) {
 			t.Errorf("the output does not use the kustomization's image:\n%s", text)
 		}
-		if strings.Contains(text, "tracing") {
-			checkTracingOptions(t, built)
-		}
-		if strings.Contains(text, "namespaced") {
-			checkNamespaceOverride(t, built)
-		}
-		if strings.Contains(text, "runbooks") {
-			checkRunbookLinks(t, built)
+		return built
+	}
+}
+
+func TestDocumentedKustomizationsBuild(t *testing.T) {
+	build, documented := newUserBuild(t), kustomizationsIn(manual(t))
+	checks := map[string]func(*testing.T, []byte){"tracing": checkTracingOptions, "namespaced": checkNamespaceOverride, "runbooks": checkRunbookLinks}
+	unused := maps.Clone(checks)
+	for _, text := range documented {
+		built := build(text)
+		for word, check := range checks {
+			if strings.Contains(text, word) {
+				check(t, built)
+				delete(unused, word)
+			}
 		}
 	}
-	if n == 0 {
-		t.Error("found no kustomization in the manual")
+	for word := range unused {
+		t.Errorf("no kustomization in the manual contains %q", word)
+	}
+}
+
+func TestEveryComponentIsDocumentedAndBuilds(t *testing.T) {
+	_, section, _ := strings.Cut(read(t, "docs", "operate", "install.md"), "\n## Components\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	var documented, existing []string
+	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w-]+)` \\|").FindAllStringSubmatch(section, -1) {
+		documented = append(documented, row[1])
+	}
+	entries, err := os.ReadDir(filepath.Join(manifestsDir, "components"))
+	must(t, err)
+	build := newUserBuild(t)
+	for _, entry := range entries {
+		existing = append(existing, entry.Name())
+		build("components: [../millrace/manifests/components/" + entry.Name() + "]")
+	}
+	if slices.Sort(documented); !slices.Equal(documented, existing) {
+		t.Errorf("docs/operate/install.md lists the components %v, want %v", documented, existing)
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,18 +39,11 @@ func checkShardCount(t *testing.T, objects []runtime.Object, n int) {
 }
 
 func TestDocumentedKustomizationChangesTheShardCount(t *testing.T) {
-	block := ""
-	for part := range strings.SplitSeq(read(t, "docs", "operate", "scaling.md"), "\n\n") {
-		if strings.Contains(part, "count: 6") {
-			block = strings.ReplaceAll("\n"+part, "\n    ", "\n")
-		}
+	documented := kustomizationsIn(read(t, "docs", "operate", "scaling.md"))
+	at := slices.IndexFunc(documented, func(text string) bool { return strings.Contains(text, "count: 6") })
+	if at < 0 {
+		t.Fatal("docs/operate/scaling.md has no kustomization for six shards")
 	}
-	overlay, err := filepath.Abs(filepath.Join(manifestsDir, "overlays", "sharded"))
-	must(t, err)
-	mine, err := filepath.EvalSymlinks(t.TempDir())
-	must(t, err)
-	path, err := filepath.Rel(mine, overlay)
-	must(t, err)
-	block = strings.Replace(block, "../millrace/manifests/overlays/sharded", path, 1)
-	checkShardCount(t, decoded(t, mine, kustomized(t, mine, block)), 6)
+	built := newUserBuild(t)("resources: [../millrace/manifests/overlays/sharded]\n" + documented[at])
+	checkShardCount(t, decoded(t, "six shards", built), 6)
 }
