@@ -1,5 +1,5 @@
 # Runs a Task from a URL.
-# page: docs/use/resolvers.md
+# page: test/e2e/walkthroughs/servers/resolvers.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

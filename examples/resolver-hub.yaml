@@ -1,5 +1,5 @@
 # Clones a repository with the Task git-clone from Artifact Hub.
-# page: docs/use/resolvers.md
+# page: test/e2e/walkthroughs/servers/resolvers.md
 apiVersion: tekton.dev/v1
 kind: Pipeline
 metadata:

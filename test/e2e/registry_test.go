@@ -61,7 +61,9 @@ func TestRegistryPagesCachesAndRerunsWork(t *testing.T) {
 	cli, secure := program(t), startSecureRegistry(t)
 	t.Run("Pages", func(t *testing.T) {
 		t.Parallel()
-		shell := newPageShell(t, cli, "REGISTRY="+secure.host, "REGISTRY_USER=ci", "REGISTRY_PASSWORD=canary")
+		shell := newPageShell(t, cli, "REGISTRY="+secure.host)
+		// The pages leave this command to docs/guides/credentials.md.
+		shell.run(`kubectl create secret docker-registry registry-login --docker-server="$REGISTRY" --docker-username=ci --docker-password=canary`)
 		shell.follow("use/registry-workspaces.md")
 		shell.follow("use/caches.md")
 	})
