@@ -45,6 +45,7 @@ func TestResolverAndCredentialPagesWork(t *testing.T) {
 		t.Parallel()
 		t.Cleanup(func() { deleteNamespaceAndWait(t, "shared-tasks") })
 		newPageShell(t, cli, env...).follow("use/resolvers.md")
+		newPageShell(t, cli, env...).follow("../test/e2e/walkthroughs/servers/resolvers.md")
 	})
 	t.Run("credentials", func(t *testing.T) {
 		t.Parallel()

@@ -48,8 +48,8 @@ func TestCommandsInDocsExist(t *testing.T) {
 			}
 			for _, m := range applied.FindAllStringSubmatch(line, -1) {
 				found["kubectl"]++
-				if example := "examples/" + m[1]; strings.Contains(text, "```yaml "+example+"\n") {
-					m[1] = example // the page quotes this file from examples/, and its command uses only the base name
+				if example := "examples/" + m[1]; strings.Contains(text, "```yaml "+example+"\n") || linksTo(text, example) {
+					m[1] = example // the reader has saved this file from examples/, and its command uses only the base name
 				}
 				checkPathExists(t, name, m[1])
 			}

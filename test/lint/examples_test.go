@@ -3,6 +3,7 @@ package lint
 import (
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -63,7 +64,7 @@ func TestEveryExampleIsRunAndListed(t *testing.T) {
 		case page == nil:
 		case !strings.Contains(pages[page[1]], "```yaml "+name+"\n") && !linksTo(pages[page[1]], name):
 			t.Errorf("%s names %s, which neither shows it nor links to it", name, page[1])
-		case strings.HasPrefix(page[1], "test/e2e/walkthroughs/"): // the tests follow every file there
+		case slices.Contains([]string{"test/e2e/walkthroughs", "test/e2e/walkthroughs/flags"}, path.Dir(page[1])): // the tests follow every file there
 		case !regexp.MustCompile(regexp.QuoteMeta(strings.TrimPrefix(page[1], "docs/")) + `["#]`).MatchString(clusterTests.String()):
 			t.Errorf("%s names %s, which no test in test/e2e follows", name, page[1])
 		}

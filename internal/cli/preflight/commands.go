@@ -7,7 +7,7 @@ import (
 	"millrace/crds"
 )
 
-// The commands are those of docs/operate/migration.md and helm.md. Their comments have no quotes or parentheses, because an
+// The commands are those of docs/operate/migration.md. Their comments have no quotes or parentheses, because an
 // interactive zsh parses comments.
 
 // kustomizationOf returns the directory of the user's kustomization for an overlay. The directory names follow docs/operate/migration.md.
