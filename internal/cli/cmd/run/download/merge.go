@@ -245,7 +245,13 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 }
 
 // isCredential reports whether a file may hold a login that the user has not asked for by name.
+//
+// The entrypoint copies all that the user has mounted in a directory such as .docker, under any name. A repository can have such a
+// directory too, so only a file that the run started with is known to be safe there.
 func (m *merge) isCredential(name string) bool {
+	if slices.ContainsFunc(strings.Split(path.Dir(name), "/"), credfiles.IsCopiedDir) && m.sent(filepath.Join(m.root, name)) == nil {
+		return true
+	}
 	return credentialFile.MatchString(path.Join(m.from, name)) && !credentialFile.MatchString(m.from)
 }
 

@@ -135,7 +135,14 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 			before: "w .ssh/id_test 1", steps: "w .git-credentials 2; w .ssh/id_test 2", want: ".ssh/id_test=1",
 			printed: "Left out .git-credentials, .ssh/id_test, which may hold the ServiceAccount's credentials; to download such a file, name it as the path\n",
 		},
-		"a login is downloaded by name": {outputs: "source:.git-credentials=out", steps: "w .git-credentials 2", want: "out/.git-credentials=2"},
+		"a file that a step has mounted for docker or ssh is left out": {
+			before: "w .docker/Dockerfile 1", steps: "w .docker/Dockerfile 2; w .docker/key.pem 2; w home/.ssh/ci/key 2",
+			want: ".docker/Dockerfile=2 B/replaced/.docker/Dockerfile=1 home/.ssh/ci/",
+			printed: replaced(".docker/Dockerfile", "") +
+				"Left out .docker/key.pem, home/.ssh/ci/key, which may hold the ServiceAccount's credentials; to download such a file, name it as the path\n",
+		},
+		"a new file in .docker is downloaded by name": {outputs: "source:.docker/key.pem=out", steps: "w .docker/key.pem 2", want: "out/key.pem=2"},
+		"a login is downloaded by name":               {outputs: "source:.git-credentials=out", steps: "w .git-credentials 2", want: "out/.git-credentials=2"},
 		"a report replaces the previous one": {
 			before: "w out/r old; w out/same 1", source: "none", outputs: "source:build=out", steps: "w build/r new; w build/same 1",
 			want: "out/B/replaced/r=old out/r=new out/same=1", printed: replaced("r", "out/"),
