@@ -43,6 +43,24 @@ func TestParseReversesFormat(t *testing.T) {
 	}
 }
 
+// Users' names and the kubelet's text become part of a message, so the readers must accept any text.
+func FuzzParse(f *testing.F) {
+	for _, kind := range leadingKinds() {
+		f.Add(kind.Format(sampleValues(kind)...))
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		StartFailure(text)
+		RetryDeadline(text)
+		ReliableTaskCounts(text)
+		if cause := Parse(text); len(cause.values) != strings.Count(string(cause.Kind), "%") || !strings.HasSuffix(text, cause.rest) {
+			t.Errorf("%q: got %+v", text, cause)
+		}
+		if cause := Parse(Exited.Format(text, 1)); cause.Kind != Exited || cause.Subject != text {
+			t.Errorf("the container %q: got %+v", text, cause)
+		}
+	})
+}
+
 func TestOtherMessagesHaveNoKind(t *testing.T) {
 	for _, message := range []string{"", PodPending, "node a is full", "node `a` is full", `"step-a`, `"step-a" exited with code x`, `the step "a" is slow`} {
 		if got := Parse(message); got.Kind != "" {
