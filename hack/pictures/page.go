@@ -49,7 +49,7 @@ func page(ctx context.Context, tools tools, address string, warm time.Duration, 
 	case err := <-ended:
 		return unexpectedExit(err)
 	}
-	return pagePictures(ctx, tools, "http://"+address+"/debug/pipeline")
+	return pagePicture(ctx, tools, "http://"+address+"/debug/pipeline")
 }
 
 // unexpectedExit returns an error saying that the controller exited early. The error wraps err, unless err is nil.
@@ -60,22 +60,15 @@ func unexpectedExit(err error) error {
 	return fmt.Errorf("the controller exited unexpectedly: %w", err)
 }
 
-// pagePictures takes a screenshot for each viewport width and colour scheme.
-func pagePictures(ctx context.Context, tools tools, url string) error {
+// pagePicture takes the screenshot that the manual shows.
+func pagePicture(ctx context.Context, tools tools, url string) error {
 	ctx, closeBrowser := newBrowser(ctx, tools.browser)
 	defer closeBrowser()
-	for _, width := range []int{375, 1280} {
-		for _, scheme := range []string{"light", "dark"} {
-			png, err := screenshot(ctx, url, width, scheme)
-			if err != nil {
-				return fmt.Errorf("%d px, %s: %w", width, scheme, err)
-			}
-			if err := tools.save(fmt.Sprintf("pipeline-%d-%s.png", width, scheme), png); err != nil {
-				return err
-			}
-		}
+	png, err := screenshot(ctx, url, 1280, "light")
+	if err != nil {
+		return err
 	}
-	return nil
+	return tools.save("pipeline-1280-light.png", png)
 }
 
 // save writes a screenshot to the output directory.
