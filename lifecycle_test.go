@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -27,6 +28,7 @@ import (
 	"millrace/internal/controller/shard"
 	"millrace/test/simulation/apiserver"
 	"millrace/test/util/race"
+	"millrace/test/util/require"
 )
 
 // bundles returns the caBundle fields of both admission webhook configurations, and of the four CRDs that have a conversion webhook.
@@ -343,13 +345,15 @@ func TestConversionWebhookErrorOnInitialListDoesNotBlockReadiness(t *testing.T) 
 }
 
 func TestStartupCreatesMissingConfigMapsAndWritesVersionToPipelinesInfo(t *testing.T) {
+	// The version starts with that of the Tekton release that Millrace supports.
+	tekton := regexp.MustCompile(`(?m)^release (\S+)$`).FindStringSubmatch(require.ReadFile(t, "test/tektonnames/testdata/names.txt"))[1]
 	existing := func(i *installation) {
 		i.createYAML("configmaps", `{metadata: {namespace: tekton-pipelines, name: feature-flags}, data: {enable-api-fields: stable}}`)
 	}
 	installWith(t, apiserver.Config{}, existing, func(i *installation) {
 		time.Sleep(time.Minute)
 		for name, want := range map[string]string{
-			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"v1.15.0-millrace.v1.2.3"}`,
+			"feature-flags": `{"enable-api-fields":"stable"}`, "config-defaults": "", "pipelines-info": `{"version":"` + tekton + `-millrace.v1.2.3"}`,
 		} {
 			var got struct{ Data json.RawMessage }
 			i.read("configmaps", types.NamespacedName{Namespace: "tekton-pipelines", Name: name}, &got)

@@ -18,7 +18,7 @@ import (
 const infoConfigMap = "pipelines-info"
 
 // tektonVersion is the Tekton Pipelines release that Millrace is tested against.
-const tektonVersion = "v1.15.0"
+const tektonVersion = "v1.20.0"
 
 // publishedVersion returns the version for pipelines-info. It starts with Tekton's version, because
 // `tkn hub install` compares it with a Task's tekton.dev/pipelines.minVersion.
