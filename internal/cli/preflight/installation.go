@@ -123,7 +123,8 @@ func (c *checker) checkInstallation(ctx context.Context) {
 	if c.report.current == controllerOnly {
 		blocks = step1
 	}
-	c.report.add(impact{blocks: blocks}, "Deployment "+tektonController, "Tekton's controller is not installed", "install Tekton, or use the mode full")
+	c.report.add(impact{blocks: blocks}, "Deployment "+tektonController, "Tekton's controller is not installed",
+		"install Tekton, or use the mode full; to undo a migration, see docs/operate/migration.md#return-to-tekton")
 	if c.sharesCluster() {
 		c.Namespace = cmp.Or(c.Namespace, c.millrace.Namespace)
 	}

@@ -34,7 +34,8 @@ func New(streams command.Streams) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if known := preflight.RollbackReleases(); c.Flags().Changed("rollback-to") && !slices.Contains(known, options.RollbackTo) {
-				return fmt.Errorf("--rollback-to: %q is not a release that preflight can check; use one of %s", options.RollbackTo, strings.Join(known, ", "))
+				return fmt.Errorf("--rollback-to: %q is not a release that preflight can check; use one of %s; "+
+					"to return to Tekton, see docs/operate/migration.md#return-to-tekton", options.RollbackTo, strings.Join(known, ", "))
 			}
 			if !c.Flags().Changed("mode") {
 				options.Mode = ""
