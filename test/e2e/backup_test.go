@@ -139,6 +139,11 @@ func TestDocumentedBackupRestoresEqualData(t *testing.T) {
 	source.must("wait", "--for=create", "serviceaccount/default")
 	source.must("annotate", "serviceaccount/default", "millrace.dev/fail-fast=true")
 	from.run(backup)
+	// A misspelled namespace must not replace the backup with an empty one.
+	misspelled := from.command(`kubectl() { command kubectl --namespace no-such-namespace "$@"; }; ` + backup)
+	if out, err := misspelled.CombinedOutput(); err == nil {
+		t.Errorf("the backup of a missing namespace succeeded:\n%s", out)
+	}
 	from.run(restore) // while every object exists
 	source.must("delete", backedUp, "--all", "--wait=false")
 	source.must("delete", "service", "owner")
