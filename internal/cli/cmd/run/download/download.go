@@ -141,7 +141,7 @@ func (d *Downloader) download(ctx context.Context, c cluster.Container, o plan.O
 	if err != nil {
 		return fmt.Errorf("the download is incomplete, so %s has only some of the new files: %w", o.Dir, err)
 	}
-	d.Printf("Downloaded %s from %s to %s\n", terminal.FileCount(extracted.Files, extracted.Bytes), o, o.Dir)
+	d.Printf("Downloaded %s from %s to %s\n", terminal.FileCount(extracted.Files-m.withheldFiles, extracted.Bytes-m.withheldBytes), o, o.Dir)
 	return nil
 }
 

@@ -99,6 +99,9 @@ type merge struct {
 	buffer    []byte
 	from      string // the path in the workspace that is downloaded
 
+	withheldFiles int // the staged files that are left out as credentials
+	withheldBytes int64
+
 	protected, replaced, conflicts, credentials, keptApart []string
 }
 
@@ -212,6 +215,8 @@ func (m *merge) mergeFile(name string, local, remote *uploads.Entry, blocked boo
 	}
 	if m.isCredential(name) && !sameContent(local, remote) {
 		m.credentials = append(m.credentials, name)
+		m.withheldFiles++
+		m.withheldBytes += remote.Size
 		return nil
 	}
 	if mode := mergeMode(base, local, remote); mode != remote.Mode {

@@ -225,6 +225,14 @@ func TestDownloadMergesWithTheLocalFiles(t *testing.T) {
 	}
 }
 
+func TestDownloadDoesNotCountTheLoginsThatItLeavesOut(t *testing.T) {
+	filetest.InNewDir(t)
+	tr := newTrip(t, ".", "source:.=.")
+	shell(t, tr.workspace, "printf 12 >report; w .git-credentials secret; w .ssh/key secret")
+	must(t, tr.download(t.Context()))
+	require.Contains(t, tr.cluster.stderr.String(), "Downloaded 1 file (2 B)")
+}
+
 func TestUnchangedFileIsNotRewritten(t *testing.T) {
 	filetest.InNewDir(t, "a=1", ".gitignore=b", "b=1")
 	tr := newTrip(t, ".", "source:.=.")
