@@ -3,6 +3,9 @@
 # It reads NAMESPACE, REPOSITORY, GIT_SERVER and GIT_TOKEN. For build caches, it also reads CACHES, REGISTRY_USER and REGISTRY_PASSWORD.
 # page: docs/guides/pull-requests.md
 set -eu
+: "${NAMESPACE:?set it to the name of the new namespace}" "${REPOSITORY:?set it to the URL of the git repository}"
+: "${GIT_SERVER:?set it to gitea, github or gitlab}"
+[ -z "${CACHES:-}" ] || : "${REGISTRY_USER:?set it, or unset CACHES}" "${REGISTRY_PASSWORD:?set it, or unset CACHES}"
 case $REPOSITORY in http*://*) ;; *) echo 'REPOSITORY must start with https://'; exit 1 ;; esac
 REPOSITORY=${REPOSITORY%/} CACHES=${CACHES:-}
 CACHES=${CACHES#*://}
@@ -10,8 +13,8 @@ case $GIT_SERVER in
   gitea) SERVER_URL=${REPOSITORY%/*/*} ;;
   *) SERVER_URL=$(echo "$REPOSITORY" | cut -d/ -f1-3) ;;
 esac
-[ "$GIT_SERVER" = github ] || : "${GIT_TOKEN:?}"
-WEBHOOK_SECRET=$(kubectl -n "${NAMESPACE:?}" get secret git-server --ignore-not-found \
+[ "$GIT_SERVER" = github ] || : "${GIT_TOKEN:?set it to a token for the repository}"
+WEBHOOK_SECRET=$(kubectl -n "$NAMESPACE" get secret git-server --ignore-not-found \
   -o go-template='{{index .data "webhook.secret" | base64decode}}')
 WEBHOOK_SECRET=${WEBHOOK_SECRET:-$(openssl rand -hex 20)}
 
@@ -41,9 +44,9 @@ metadata:
   annotations: {tekton.dev/docker-0: "${CACHES%%/*}"}
 type: kubernetes.io/basic-auth
 stringData:
-  username: '${REGISTRY_USER:?}'
+  username: '$REGISTRY_USER'
   password: |-
-    ${REGISTRY_PASSWORD:?}
+    $REGISTRY_PASSWORD
 ---
 apiVersion: v1
 kind: ServiceAccount
