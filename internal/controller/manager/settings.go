@@ -19,13 +19,13 @@ import (
 	"millrace/wire"
 )
 
-// GetConfigMaps reads the settings ConfigMaps from the API server, omitting missing ones.
+// GetConfigMaps reads the settings ConfigMaps from the API server, omitting missing ones. An optional one counts as missing if it is forbidden.
 func GetConfigMaps(ctx context.Context, namespace string, core typedcorev1.CoreV1Interface) (map[string]*corev1.ConfigMap, error) {
 	found := map[string]*corev1.ConfigMap{}
 	for _, name := range settings.Names() {
 		configMap, err := core.ConfigMaps(namespace).Get(ctx, name, metav1.GetOptions{})
 		switch {
-		case apierrors.IsNotFound(err):
+		case apierrors.IsNotFound(err), apierrors.IsForbidden(err) && isOptional(name):
 		case err != nil:
 			return nil, fmt.Errorf("read ConfigMap %s/%s: %w", namespace, name, err)
 		default:
@@ -34,6 +34,9 @@ func GetConfigMaps(ctx context.Context, namespace string, core typedcorev1.CoreV
 	}
 	return found, nil
 }
+
+// isOptional reports whether a settings ConfigMap affects no run, so that the controller can work without it.
+func isOptional(name string) bool { return name == settings.ConfigArtifactStorage }
 
 // newSettings loads the initial settings, with hooks that report to logs, metrics and Events.
 func newSettings(ctx context.Context, namespace string, found map[string]*corev1.ConfigMap,
@@ -120,7 +123,7 @@ func (p *process) watchConfigMap(name string) settingsInformer {
 		Informer: p.newOwnInformer(p.clients.Core, "configmaps", source, p.clients.Settings.Now().Transform(), hooks),
 		key:      types.NamespacedName{Namespace: p.cfg.Namespace, Name: name},
 	}
-	c.Optional = name == settings.ConfigArtifactStorage // it affects no run
+	c.Optional = isOptional(name)
 	if initial := p.clients.initialConfigMaps[name]; initial != nil {
 		c.initialUID = initial.UID
 	}

@@ -9,6 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/klog/v2"
 	"k8s.io/klog/v2/textlogger"
@@ -18,6 +20,23 @@ import (
 	"millrace/internal/controller/settings"
 	"millrace/test/util/require"
 )
+
+func TestOnlyAConfigMapThatAffectsNoRunMayBeForbidden(t *testing.T) {
+	for _, forbidden := range settings.Names() {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasSuffix(r.URL.Path, "/"+forbidden) {
+				w.WriteHeader(http.StatusForbidden)
+			} else {
+				w.WriteHeader(http.StatusNotFound)
+			}
+		}))
+		t.Cleanup(server.Close)
+		_, err := GetConfigMaps(t.Context(), "tekton-pipelines", typedcorev1.NewForConfigOrDie(&rest.Config{Host: server.URL}))
+		if (err == nil) != (forbidden == "config-artifact-storage") {
+			t.Errorf("%s is forbidden: got the error %v", forbidden, err)
+		}
+	}
+}
 
 // A setting that is invalid at startup also fails /readyz. Once the setting is corrected, its error metric disappears and the new value is logged.
 func TestInvalidSettingIsReportedInLogsMetricsAndEvents(t *testing.T) {
