@@ -46,10 +46,12 @@ func TestKeptLogIsShownAfterThePodIsGone(t *testing.T) {
 func TestKeptLogsOfACrashedSidecarAndOfTheStepAreBothShown(t *testing.T) {
 	server, kubeconfig := startCluster(t, apiserver.Config{})
 	t.Setenv("KUBECONFIG", kubeconfig)
-	server.Apply("taskruns/ci/a", ranAt(1, "False"), `status: {podName: p, taskSpec: {steps: [{name: s}]},
+	server.Apply("taskruns/ci/a", ranAt(1, "False"), `status: {podName: p, taskSpec: {steps: [{name: s}], sidecars: [{name: db}]},
   conditions: [{type: Succeeded, status: "False", reason: SidecarFailed, message: '"sidecar-db" exited with code 3'}],
   annotations: {millrace.dev/failed-container: step-s, millrace.dev/failed-log: "refused\n",
     millrace.dev/failed-sidecar: sidecar-db, millrace.dev/failed-sidecar-log: "FATAL\n"}}`)
 	_, out, _ := runCLI(t, nil, "describe", "ci/a")
-	require.Contains(t, out, "  │ FATAL\n  The end of the log of step-s:\n  │ refused\n")
+	require.Contains(t, out, "  │ FATAL\n  The end of the log of step-s:\n  │ refused\n", "Kept log: millrace logs -n ci taskrun/a --sidecars\n")
+	_, out, _ = runCLI(t, nil, "logs", "-n", "ci", "taskrun/a", "--sidecars")
+	require.Contains(t, out, "FATAL", "refused")
 }

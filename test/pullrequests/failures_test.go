@@ -158,9 +158,9 @@ func TestCrashedSidecarsLogLastsAsLongAsItsPod(t *testing.T) {
 	require.Contains(t, p.shownSnippet(), "SidecarFailed", "connection refused")
 	// The task has the git Secret, which a step could send to the sidecar. So only the user's own request shows the sidecar's log.
 	described := p.millrace("describe", "--last")()
-	require.Contains(t, described, "The log is not quoted", "connection refused")
+	require.Contains(t, described, "The log is not quoted", "connection refused", "-test --sidecars\n")
 	require.Equal(t, strings.Contains(described, "FATAL no password"), false)
-	require.Contains(t, p.millrace("logs", "--last", "--step", "db")(), "FATAL no password")
+	require.Contains(t, p.millrace("logs", "--last", "--sidecars")(), "FATAL no password")
 	p.kubectl("delete", "pods", "--all")
 	require.Contains(t, p.millrace("describe", "--last")(), "LogNotKept", "connection refused")
 }

@@ -411,7 +411,11 @@ func (r *renderer) failure(f *Failure) []string {
 	}
 	if len(f.Log) > 0 || f.LogWithheld { // never wrapped, so that it can be copied
 		what := map[bool]string{false: "Full log", true: "Kept log"}[f.LogKept]
-		lines = append(lines, r.paint(dim, "  "+what+": millrace logs -n "+plain(r.Namespace+" taskrun/"+f.RunName+" "+r.clusterFlags)))
+		target := r.Namespace + " taskrun/" + f.RunName
+		if strings.HasPrefix(f.Container, "sidecar-") { // without the flag, millrace logs prints only the steps
+			target += " --sidecars"
+		}
+		lines = append(lines, r.paint(dim, "  "+what+": millrace logs -n "+plain(target+" "+r.clusterFlags)))
 	}
 	return lines
 }

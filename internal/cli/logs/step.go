@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"millrace/crds"
+	"millrace/internal/formats/keptlog"
 	"millrace/internal/formats/retrywait"
 	"millrace/internal/formats/steplog"
 )
@@ -161,8 +162,12 @@ func (p *logPosition) flushPartial(write func(text string) error) {
 
 // printKeptLog prints what the status has kept of a log that is no longer available, and returns the error for that log.
 func (c container) printKeptLog(key types.NamespacedName, attempt crds.TaskRunStatus, position *logPosition, write func(string) error, cause error) error {
-	if attempt.Annotations[crds.StatusFailedContainer] == c.name && !position.hasOutput() {
-		for line := range strings.Lines(attempt.Annotations[crds.StatusFailedLog]) {
+	kept, sidecar := keptlog.Of(attempt.Annotations)
+	if sidecar.Container == c.name {
+		kept = sidecar
+	}
+	if kept.Container == c.name && !position.hasOutput() {
+		for line := range strings.Lines(kept.Text) {
 			_ = write(strings.TrimSuffix(line, "\n")) // a write error cancels all streams
 		}
 		return fmt.Errorf("the log of %s in TaskRun %s may be incomplete, because only its end is kept: %w", c, key, cause)
