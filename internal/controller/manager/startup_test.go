@@ -20,6 +20,7 @@ import (
 	"millrace/internal/controller/settings"
 	"millrace/internal/engine/taskrun"
 	"millrace/test/util/configtest"
+	"millrace/test/util/require"
 )
 
 // A scriptedServer returns its scripted responses in order, and normal responses after that.
@@ -106,7 +107,10 @@ func TestStartupRetriesEveryError(t *testing.T) {
 							failed = err.Error()
 						}
 					}
-					if !strings.Contains(failed, trouble) {
+					// This ConfigMap affects no run, and its watch reads it once the permission exists.
+					if trouble == "Forbidden" && question == "config-artifact-storage" {
+						require.Equal(t, failed, errStartingInformers.Error())
+					} else if !strings.Contains(failed, trouble) {
 						t.Errorf("/readyz says %q, want it to contain %q", failed, trouble)
 					}
 					if !<-completed || !errors.Is(start.notReadyReason(), errStartingInformers) {
