@@ -133,7 +133,8 @@ spec:
     - name: notify
       taskSpec:
         steps:
-        - image: busybox
+        - name: notify # Chains omits the script of a step without a name
+          image: busybox
           env: [{name: FAILURES, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['millrace.dev/failures']"}}}]
           script: echo "$FAILURES"`)
 	s.untilPipelineRun("r", "Failed")
