@@ -79,7 +79,7 @@ var fieldsOfOtherSystems = map[string]string{ //nolint:gochecknoglobals // a con
 }
 
 // suggestFix returns advice for an unknown field. harmful is true if dropping the field could
-// change what the user meant: the field is a typo, was removed, or is a misplaced when or runAfter.
+// change what the user meant: the field is a typo, was removed, is a misplaced when or runAfter, or is another CI system's name for a field.
 func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advice string, harmful bool) {
 	if strings.EqualFold(name, "serviceAccountNames") && t.Name() == "PipelineRunSpec" {
 		return "it was removed from v1beta1; use taskRunSpecs instead", true
@@ -106,7 +106,7 @@ func (c *fieldChecker) suggestFix(name string, value any, t reflect.Type) (advic
 		return "it belongs to another API version; rename or remove it", false
 	}
 	if own := fieldsOfOtherSystems[strings.ToLower(name)]; slices.Contains(structInfoFor(t, c.V1Beta1).sortedNames, own) {
-		return fmt.Sprintf("Tekton calls it %q", own), false
+		return fmt.Sprintf("Tekton calls it %q", own), true
 	}
 	return "check its spelling and indentation, or remove it", false
 }

@@ -55,6 +55,8 @@
 - {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "runAfter"?', spec: {tasks: [{name: a, taskRef: {name: t}}, {name: b, taskRef: {name: t}, runafter: [a]}]}}
 - {kind: Pipeline, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "runAfter"?', spec: {tasks: [{name: a, taskRef: {name: t}}, {name: b, taskRef: {name: t}, run_after: [a]}]}}
 - {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'did you mean "when"?', spec: {tasks: [{name: a, taskRef: {name: t}, whne: [{input: a, operator: in, values: [b]}]}]}}
+- {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'Tekton calls it "when"', spec: {tasks: [{name: a, taskRef: {name: t}, if: "false"}]}}
+- {kind: Task, verdicts: rejected rejected, tekton: warned rejected, want: 'Tekton calls it "script"', spec: {steps: [{image: i, run: make test}]}}
 - {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'when has no effect here', spec: {tasks: [{name: a, taskRef: {name: t, when: [{input: a, operator: in, values: [b]}]}}]}}
 - {kind: Pipeline, verdicts: rejected rejected, tekton: warned rejected, want: 'use when instead', spec: {tasks: [{name: a, taskRef: {name: t}, conditions: [{conditionRef: c}]}]}}
 - {kind: Pipeline, beta: true, verdicts: rejected rejected, tekton: warned rejected, want: 'use when instead', spec: {tasks: [{name: a, taskRef: {name: t}, conditions: [{conditionRef: c}]}]}}
