@@ -112,10 +112,10 @@ type Orphan struct {
 func (s *Server) Orphans() []Orphan {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	alive := map[types.UID]bool{}
+	alive := map[types.UID]*Object{}
 	for _, objects := range s.objects {
 		for _, o := range objects {
-			alive[o.GetUID()] = true
+			alive[o.GetUID()] = o
 		}
 	}
 	var found []Orphan //nolint:prealloc // there are usually no orphans, so preallocating would be wasteful
@@ -133,10 +133,11 @@ func (s *Server) Orphans() []Orphan {
 	return found
 }
 
-func orphaned(o *Object, alive map[types.UID]bool) bool {
+// orphaned reports whether none of o's owners exists. The garbage collector reads an owner by its kind and name, and then compares the UID.
+func orphaned(o *Object, alive map[types.UID]*Object) bool {
 	owners := o.GetOwnerReferences()
 	for _, owner := range owners {
-		if alive[owner.UID] {
+		if found := alive[owner.UID]; found != nil && found.resource.Kind == owner.Kind && found.GetName() == owner.Name {
 			return false
 		}
 	}

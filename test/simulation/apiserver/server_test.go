@@ -426,6 +426,20 @@ func TestInjectedFaultsCanTerminateAWatch(t *testing.T) {
 	}
 }
 
+func TestOwnerReferenceWithAnotherKindOrNameLeavesAnOrphan(t *testing.T) {
+	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
+		owner, _ := r.pods.Create(ctx, pod("owner"), metav1.CreateOptions{})
+		for name, reference := range map[string][2]string{"kind": {"Secret", "owner"}, "name": {"Pod", "other"}, "right": {"Pod", "owner"}} {
+			child := pod(name)
+			child.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: reference[0], Name: reference[1], UID: owner.UID}}
+			_, _ = r.pods.Create(ctx, child, metav1.CreateOptions{})
+		}
+		if found := r.Orphans(); len(found) != 2 || found[0].Key.Name != "kind" || found[1].Key.Name != "name" {
+			r.Errorf("%v", found)
+		}
+	})
+}
+
 func TestObjectIsListedAsOrphanWhenItsOwnersAreDeleted(t *testing.T) {
 	withServer(t, runtime.ContentTypeProtobuf, nil, func(ctx context.Context, r *fixture) {
 		owner, _ := r.pods.Create(ctx, pod("owner"), metav1.CreateOptions{})
