@@ -134,7 +134,7 @@ func TestOverlaysKeepAStandInForTektonOffMillracesRuns(t *testing.T) {
 	b.follow(returnSection, "kubectl apply")
 	b.start("team-b", "invalid", "labels: {invalid-for-tekton: 'true'}", "")
 	b.succeeds("team-b", "invalid")
-	b.follow(controllerSection, "--replicas=1")
+	b.follow(removeSection, "--replicas=1")
 	b.remove()
 	b.wantSettings(settings, "the round trip")
 	// The gate installs Millrace on this cluster next.

@@ -198,9 +198,9 @@ func (m *migration) remove() {
 	sh(m.t, m.dir, `kubectl -n team-a create --as=`+controller+` -f - <<<'---
 {apiVersion: tekton.dev/v1, kind: PipelineRun, metadata: {name: pending, labels: {millrace.dev/engine: millrace}},
   spec: {status: PipelineRunPending, pipelineRef: {name: any}}}'`)
-	m.follow(removeSection, "kubectl")
+	m.follow(removeSection, "kubectl label")
 	sh(m.t, m.dir, "kubectl -n team-a delete pipelinerun pending")
-	left := sh(m.t, m.dir, m.block("List what is left", "kubectl"))
+	left := sh(m.t, m.dir, m.block("List what is left", "kubectl")+"\nkubectl get validatingwebhookconfigurations -o jsonpath={..matchConditions}")
 	if strings.Contains(left, "millrace") || !strings.Contains(left, "pipelineruns.tekton.dev") {
 		m.t.Errorf("after the removal, got the objects:\n%s", left)
 	}

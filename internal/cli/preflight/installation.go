@@ -211,6 +211,8 @@ func (c *checker) checkTekton(ctx context.Context) {
 		c.report.add(impact{blocks: step2}, name, "Millrace would not see that Tekton's controller is running", "name the "+tekton.kind+" "+tektonController)
 	}
 	switch {
+	case c.report.current == noStep && !tekton.running():
+		c.report.addFinding(Warning, name, "Tekton's controller is stopped and Millrace is not installed, so no run starts", "start Tekton's controller")
 	case c.report.current == trial && !tekton.running():
 		c.report.addFinding(Warning, name, "Tekton's controller is stopped and Millrace is in trial mode, so runs outside the trial never start",
 			"use the overlay controller-only for Millrace, or start Tekton's controller")

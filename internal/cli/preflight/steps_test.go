@@ -197,6 +197,7 @@ func problems(report *Report) (found []string) {
 
 func TestPreflightWarnsIfRunsHaveNoControllerOrTwo(t *testing.T) {
 	for cluster, want := range map[string]string{
+		tektonWith(0):                      "no run starts",
 		tektonWith(0, millraceIn("trial")): "runs outside the trial never start",
 		tektonWith(1, millraceIn("full")):  "both can reconcile a run",
 	} {
