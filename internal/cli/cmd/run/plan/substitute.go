@@ -284,7 +284,7 @@ func (e *embedder) supplyWorkspace(w crds.PipelineWorkspaceDeclaration, bindings
 	case w.Optional && len(placeholders) > 0:
 		*bindings = slices.Delete(*bindings, i, i+1)
 		appendOnce(&s.dropped, fmt.Sprintf("the optional workspace %q", w.Name))
-	case clones && slices.Contains(placeholders, "git_auth_secret"):
+	case slices.Contains(placeholders, "git_auth_secret"):
 		(*bindings)[i] = emptyLogin(w.Name)
 	case clones && isRequired && e.isOnlyGitLogin(w.Name):
 		*bindings = append(*bindings, emptyLogin(w.Name))
@@ -308,7 +308,7 @@ func (e *embedder) isOnlyGitLogin(workspace string) bool {
 }
 
 // emptyLogin returns a binding with the files of the Secret that Pipelines-as-Code creates for a clone. They are empty, because a redirected
-// clone needs no login. The downward API provides them without a Secret, which the user may not be allowed to create.
+// or replaced clone needs no login. The downward API provides them without a Secret, which the user may not be allowed to create.
 func emptyLogin(workspace string) crds.WorkspaceBinding {
 	files := collect.Map([]string{".gitconfig", ".git-credentials"}, func(name string) corev1.DownwardAPIVolumeFile {
 		return corev1.DownwardAPIVolumeFile{Path: name, FieldRef: &corev1.ObjectFieldSelector{FieldPath: "metadata.annotations['empty']"}}

@@ -405,3 +405,13 @@ func TestCloneNeedsNoLogin(t *testing.T) {
 		workspaces: [{name: output, workspace: ws}, {name: login, workspace: auth}, {name: ssh-directory, workspace: key}]}]}`), Arguments{})
 	require.Equal(t, strings.Count(run, "path: .git-credentials"), 2)
 }
+
+func TestReplacedCloneNeedsNoLogin(t *testing.T) {
+	enterRepository(t)
+	_, run := substitute(t, object("PipelineRun", "r", `, annotations: {pipelinesascode.tekton.dev/on-event: push}}, spec: {
+		workspaces: [{name: ws, emptyDir: {}}, {name: auth, secret: {secretName: "{{ git_auth_secret }}"}}],
+		pipelineSpec: {workspaces: [{name: ws}, {name: auth}], tasks: [
+		{name: fetch, taskRef: {name: git-clone}, workspaces: [{name: output, workspace: ws}], params: [{name: url, value: "{{ repo_url }}"}]},
+		{name: build, runAfter: [fetch], taskRef: {name: build}, workspaces: [{name: ws}, {name: auth}]}]}`), Arguments{})
+	require.Equal(t, strings.Count(run, "path: .git-credentials"), 1)
+}
