@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"millrace/internal/base/editdistance"
 	"millrace/internal/formats/pac"
 )
 
@@ -68,6 +70,22 @@ func (d *document) fillPlaceholders(tree any, values map[string]string) any {
 		return filled
 	}
 	return tree
+}
+
+// checkPlaceholders warns about a likely misspelling of a built-in placeholder. Any other name may be a param of the Repository.
+func (o *Object) checkPlaceholders(text string, at *field.Path) {
+	if !strings.Contains(text, "{{") || !o.isReadByPipelinesAsCode() {
+		return
+	}
+	known := pac.Placeholders()
+	for _, written := range placeholderPattern.FindAllString(text, -1) {
+		name := strings.Trim(written, "{} ")
+		i := slices.IndexFunc(known, func(builtIn string) bool { return editdistance.WithSwaps(strings.ToLower(name), builtIn) <= 1 })
+		if i >= 0 && known[i] != name && !strings.ContainsAny(name, ".$") { // those characters belong to a Go template
+			o.report(ruleUnknownVariable, Warning, at.String(),
+				fmt.Sprintf("%s is not a built-in placeholder of Pipelines-as-Code: did you mean {{ %s }}?", written, known[i]))
+		}
+	}
 }
 
 // dropPlaceholderTimeouts removes the timeouts that Pipelines-as-Code fills in. A placeholder is a valid string, but not a valid duration.

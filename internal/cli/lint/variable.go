@@ -28,6 +28,7 @@ func (o *Object) scanValue(value any, at *field.Path) {
 	switch value := value.(type) {
 	case string:
 		o.checkPortableVariables(value, at)
+		o.checkPlaceholders(value, at)
 		if m := foreignVariable.FindStringSubmatch(value); m != nil {
 			o.report(ruleUnknownVariable, Warning, at.String(), fmt.Sprintf("%s is not a variable, so it is not replaced: did you mean $(%s)?", m[0], m[1]))
 		} else if expression := gitHubExpression.FindString(value); expression != "" {

@@ -27,6 +27,14 @@ const (
 	Prefix = "pipelinesascode.tekton.dev/"
 )
 
+// Placeholders returns the fixed names of PAC's built-in {{ NAME }} placeholders.
+func Placeholders() []string {
+	return []string{
+		"revision", "repo_url", "repo_owner", "repo_name", "source_branch", "source_url", "target_branch", "target_namespace", "git_tag",
+		"git_auth_secret", "sender", "event_type", "trigger_comment", "release_body", "pull_request_number", "pull_request_labels",
+	}
+}
+
 // Incoming is the EventType of a run that an incoming webhook has started. That is how PAC's runs are scheduled.
 const Incoming = "incoming"
 

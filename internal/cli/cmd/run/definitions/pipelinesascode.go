@@ -19,14 +19,14 @@ import (
 	"millrace/internal/base/collect"
 	"millrace/internal/cli/git"
 	"millrace/internal/cli/lint"
+	"millrace/internal/formats/pac"
 	"millrace/internal/formats/redirect"
 )
 
 var (
 	// standardPlaceholder matches the names of the built-in {{ NAME }} placeholders of Pipelines-as-Code. Without further
 	// configuration, Pipelines-as-Code leaves other {{ }} text unchanged.
-	standardPlaceholder = regexp.MustCompile(`^(revision|repo_(url|owner|name)|source_(branch|url)|target_(branch|namespace)|git_(tag|auth_secret)` +
-		`|sender|event_type|trigger_comment|release_body|pull_request_(number|labels)|(body|headers|files)([.\[].*)?|cel:.*)$`)
+	standardPlaceholder = regexp.MustCompile(`^(` + strings.Join(pac.Placeholders(), "|") + `|(body|headers|files)([.\[].*)?|cel:.*)$`)
 	// definitionAnnotation matches the keys of the Pipelines-as-Code annotations that list Tasks or Pipelines to embed, by file, URL or hub name.
 	definitionAnnotation = regexp.MustCompile(`^pipelinesascode\.tekton\.dev/(pipeline|task(-\d+)?)$`)
 )
