@@ -115,6 +115,9 @@ func (c *cluster) engineUsage(ctx context.Context) (sum testcluster.Usage, err e
 			return sum, err
 		}
 		for _, pod := range pods.Items {
+			if pod.Labels["app.kubernetes.io/name"] == "events" { // Tekton's events controller is optional, so it does not count
+				continue
+			}
 			pids, err := cgroup.Find(string(pod.UID), "millrace", "controller", "webhook", "resolvers")
 			if err != nil {
 				return sum, err
