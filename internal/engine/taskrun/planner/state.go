@@ -60,9 +60,10 @@ func (pl *Planner) state() State {
 }
 
 // completedBeforeParentDeadline reports whether the run was cancelled at a deadline of its PipelineRun, although its steps had ended.
+// A pod that failed during its deletion does not count: an earlier reconcile may have deleted it, and then failed to write the status.
 func (pl *Planner) completedBeforeParentDeadline() bool {
 	hasCurrentPod := !HoldsFailedAttempt(pl.Run) && pl.OwnsPod()
-	return !pl.isCancelledByUser() && hasCurrentPod && pl.completedInTime(pl.Pod)
+	return !pl.isCancelledByUser() && hasCurrentPod && pl.completedInTime(pl.Pod) && !status.FailedByDeletion(pl.Pod)
 }
 
 func (o *Observation) podState() State {

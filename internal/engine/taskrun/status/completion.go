@@ -211,6 +211,9 @@ func deletionMessage(pod *corev1.Pod) string {
 	return strings.TrimSuffix(fmt.Sprintf("pod %q was deleted before its steps completed: %s", pod.Name, DisruptionTarget(pod)), ": ")
 }
 
+// FailedByDeletion reports whether a completed pod fails its run only because it was deleted.
+func FailedByDeletion(pod *corev1.Pod) bool { return PodFailed(pod) && deletionMessage(pod) != "" }
+
 // applyPipelineOnError sets the reason FailureIgnored if the pipeline task has onError: continue.
 func applyPipelineOnError(run *crds.TaskRun, condition crds.Condition) crds.Condition {
 	if condition.Status == corev1.ConditionFalse && run.Annotations[annotationOnError] == "continue" {
