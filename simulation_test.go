@@ -366,6 +366,10 @@ func TestRegressionPlansBreakNoInvariant(t *testing.T) {
 	const fewSeedsOfFeatures = 3 // each takes several times as long as any other plan
 	features, clean := 0, map[string]*simulation.Result{}
 	for _, text := range []string{
+		// At a PipelineRun's deadline, a pod is deleted and the status write fails. The TaskRun must be cancelled, and not report a lost pod.
+		`seed=449903958 workload="storm" chaos=1`,
+		// A 410 ends the replay of a missing child's history. Invariant I16 must allow the run to name that child.
+		`seed=449904153 workload="storm" chaos=1`,
 		// A pull request's own YAML calls a shared PVC an upload. A rerun must not reuse the clone there.
 		`seed=71002 workload="trust" chaos=1`,
 		// A pod is scheduled and runs between the read that found it unscheduled and its deletion. Its files must not be lost in silence.

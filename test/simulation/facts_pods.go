@@ -129,6 +129,13 @@ func (f *Facts) seeHistoryRequest(e apiserver.Exchange) {
 	}
 }
 
+// seeExpiredWatch records a 410 that ends a watch. If that watch replays a history, the server has lost the rest of it.
+func (f *Facts) seeExpiredWatch(watch apiserver.Request) {
+	e := apiserver.Exchange{Request: watch, Code: http.StatusGone}
+	f.seeHistoryRequest(e)
+	f.seeChildHistoryRequest(e)
+}
+
 func historyIsLost(watch apiserver.Exchange) bool {
 	return watch.Code == http.StatusGone || watch.Code == http.StatusOK && (watch.Reason != "" || watch.Fault != "")
 }

@@ -4,8 +4,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"millrace/crds"
 	"millrace/test/simulation/apiserver"
 )
 
@@ -20,6 +22,8 @@ type interference struct {
 	writes int           // number of run, pod and PVC writes received so far
 	asOf   uint64        // the stale resourceVersion for Plan.StaleRestart
 	shown  chan struct{} // non-nil while the server returns outdated objects; closed when that period ends
+
+	closesReplay atomic.Bool // close the next replay of a PipelineRun's child runs at its first event
 }
 
 func newInterference(w *World) *interference {
@@ -142,6 +146,9 @@ func (i *interference) hold(resource string) {
 }
 
 func (i *interference) eventFault(e apiserver.Event, name string) apiserver.EventVerdict {
+	if strings.HasPrefix(e.Watch.Labels, crds.LabelPipelineRun+"=") && i.closesReplay.CompareAndSwap(true, false) {
+		return apiserver.EventVerdict{Fault: "watch closed", End: apiserver.Close}
+	}
 	for _, f := range i.events {
 		if f.of(e) && i.w.draws.happens(f.kind, f.chance, name) {
 			v := f.with

@@ -38,6 +38,7 @@ func Scenarios() []Workload {
 		{Name: "a child comes late", Duration: 2 * time.Minute, Users: childComesLate, check: lateChildIsStopped},
 		{Name: "only a watch shows a child", Duration: 2 * time.Minute, Users: childSeenOnlyInWatch},
 		{Name: LostChildHistory, Duration: 3 * time.Minute, Users: losesChildHistory, check: untracedChildIsExplained},
+		{Name: InterruptedChildHistory, Duration: 3 * time.Minute, Users: interruptsChildHistory},
 		{Name: PodsGoLate, Duration: 4 * time.Minute, Users: podsGoLate, PodFaults: podFault("a-pod", "deleted", 3*time.Second)},
 		lostFiles(),
 		lateReports(),
@@ -303,16 +304,28 @@ const LostChildHistory = "a child's history is lost once"
 func losesChildHistory(w *World) {
 	m := pipelineRun(pipelineTask("a", "sleep=30m"), pipelineTask("b")).with(crds.AnnotationFailFast, "true")
 	w.submits(soon, "blue", "p", m.expecting(Expect{Reason: "Failed", Controls: &ExpectedControls{FailFast: true}}))
-	injectOnce := func(kind string, verdict apiserver.Verdict, verb, name string) {
-		matches := func(r apiserver.Request) bool {
-			return isController(r.Actor) && r.Verb == verb && r.Resource == "taskruns" && r.Subresource == "" && r.Key == keyOf("blue", name)
-		}
-		over := w.forbid(kind, matches, verdict)
-		w.afterNext(func(e apiserver.Exchange) bool { return matches(e.Request) }, 0, func(apiserver.Exchange) { over() })
+	w.failTaskRunRequest("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "create", "p-b")
+	w.failTaskRunRequest("410 when a watch opens", apiserver.Verdict{Reject: apierrors.NewResourceExpired("too old resource version")}, "watch", "")
+	w.failTaskRunRequest("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "patch", "p-a")
+}
+
+// InterruptedChildHistory names the scenario in which the replay of a missing child's history ends early, without a 410.
+const InterruptedChildHistory = "a child's history is interrupted once"
+
+func interruptsChildHistory(w *World) {
+	m := pipelineRun(pipelineTask("a"), pipelineTask("b"))
+	w.submits(soon, "blue", "p", m.expecting(Expect{Reason: succeeded, Runs: once("a", "b")}))
+	w.failTaskRunRequest("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "create", "p-b")
+	w.interference.closesReplay.Store(true)
+}
+
+// failTaskRunRequest injects a fault into the controller's next request for a TaskRun in the namespace blue.
+func (w *World) failTaskRunRequest(kind string, verdict apiserver.Verdict, verb, name string) {
+	matches := func(r apiserver.Request) bool {
+		return isController(r.Actor) && r.Verb == verb && r.Resource == "taskruns" && r.Subresource == "" && r.Key == keyOf("blue", name)
 	}
-	injectOnce("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "create", "p-b")
-	injectOnce("410 when a watch opens", apiserver.Verdict{Reject: apierrors.NewResourceExpired("too old resource version")}, "watch", "")
-	injectOnce("killed before a write is sent", apiserver.Verdict{Kill: apiserver.BeforeActing}, "patch", "p-a")
+	over := w.forbid(kind, matches, verdict)
+	w.afterNext(func(e apiserver.Exchange) bool { return matches(e.Request) }, 0, func(apiserver.Exchange) { over() })
 }
 
 func untracedChildIsExplained(c checker) {

@@ -232,6 +232,9 @@ func (w *World) onEvent(e apiserver.Event, v apiserver.EventVerdict) {
 	if v.Fault != "" {
 		w.facts.Faults[v.Fault]++
 	}
+	if v.End == apiserver.Expire {
+		w.facts.seeExpiredWatch(e.Watch)
+	}
 	if e.Type == "BOOKMARK" && v.Fault == "" {
 		return
 	}

@@ -62,6 +62,12 @@ func edgeMutations() []Mutation {
 			},
 			Old: `if errors.Is(err, runclient.ErrNoHistory) ||`, New: `if mutated("child-history-ignored") || errors.Is(err, runclient.ErrNoHistory) ||`,
 		},
+		{ // I16 allows a PipelineRun to fail if a 410 ends the replay of that history.
+			Name: "interrupted-history-lost", Description: "a task fails because the replay of its child's history was interrupted", CaughtBy: "I16",
+			Dir: "internal/engine/runclient", Plans: workloadOnly(simulation.InterruptedChildHistory),
+			Old: `if time.Now().Before(timeout) || ctx.Err() != nil {`,
+			New: `if (time.Now().Before(timeout) || ctx.Err() != nil) && !mutated("interrupted-history-lost") {`,
+		},
 		{ // I30b allows a timeout if the kubelet's report is more than ten minutes late.
 			Name: "report-wait-short", Description: "a task waits only nine minutes for its kubelet's report", CaughtBy: "I30b",
 			Dir: "internal/engine/taskrun/planner", Plans: workloadOnly(simulation.LateReports),
